@@ -70,7 +70,7 @@ function judgeAndStore(
   const { verdict, errors } = result;
   // Only in virtual time does Gyre set the date, so only then does a repeat need it.
   const date = test.pace ? test.date : undefined;
-  const reportOptions = { ...test, load };
+  const reportOptions = { ...test, load, isVerbose: invocation.isVerbose };
   const store = computer.createStore(workload);
   // The next row of a table would replace the link `store/latest`.
   const shownPath = context.isRow ? store.directory : store.shown();

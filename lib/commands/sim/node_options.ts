@@ -107,6 +107,7 @@ function createPlan(
     drawsAllFaults: node !== undefined && !faults && !challenge,
     noVerdictGrade: challenge ? "unknown" : "failed",
     json: values.json,
+    isVerbose: values.verbose,
   };
 }
 

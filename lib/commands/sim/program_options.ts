@@ -100,6 +100,7 @@ export function readProgramSearch(
     offersRealTime,
     noVerdictGrade: "unknown",
     json: values.json,
+    isVerbose: values.verbose,
   };
   return { plan, space, source: command.source, isRealTime, warnings };
 }

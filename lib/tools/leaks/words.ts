@@ -6,6 +6,7 @@ import {
   type Statement,
   uncheckedNote,
 } from "../diagnosis/words/note.ts";
+import { abridgeUnchecked } from "../diagnosis/words/unchecked_words.ts";
 import { loopLines, stackLines } from "../diagnosis/words/thread_lines.ts";
 import type { Site } from "../languages/runtime.ts";
 import { amount, counted, duration } from "./amounts.ts";
@@ -30,26 +31,34 @@ export const FIX_FILE = "fix.md";
  */
 export function verdictLines(
   result: LeakResult,
-  options: Pick<LeakOptions, "nodeIds" | "load">,
+  options: Pick<LeakOptions, "nodeIds" | "load"> & {
+    isVerbose?: boolean | undefined;
+  },
   store: string,
   mayQuote?: (site: Site) => boolean,
 ): Statement[] {
+  // Only a workload's requirements make the list of unchecked bugs long.
+  const isComplete = options.isVerbose || !options.load.unchecked?.length;
   const fixFile = join(store, FIX_FILE);
   const { headline, statements } = describeResult(result, options, fixFile);
   return [
     headline,
-    ...statements.flatMap((statement) => layOut(statement, mayQuote)),
+    ...statements.flatMap((statement) =>
+      layOut(statement, isComplete, mayQuote)
+    ),
   ];
 }
 
+/** @param isComplete Whether to show all items of a list of unchecked bugs. */
 function layOut(
   statement: LeakStatement,
+  isComplete: boolean,
   mayQuote: ((site: Site) => boolean) | undefined,
 ): Statement[] {
   if (typeof statement === "string") return [statement];
   if ("unchecked" in statement) {
     const { unchecked, suggests } = statement;
-    return [uncheckedNote(unchecked.join("; "), suggests)];
+    return [uncheckedNote(abridgeUnchecked(unchecked, isComplete), suggests)];
   }
   if ("text" in statement) {
     // As a plain string, the fix is printed without the indentation of a note.

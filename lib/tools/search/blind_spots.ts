@@ -62,13 +62,10 @@ export interface Advice {
 /**
  * Lists each kind of bug that the search couldn't find, and how to check for
  * it. Leaks are always listed, because short runs can't reveal them.
- *
- * @param unchecked The bugs that this workload can't reveal.
  */
 export function describeBlindSpots(
   coverage: Coverage,
   { virtualTimeFix, raceDetectorFix }: Advice = {},
-  unchecked: readonly string[] = [],
 ): string[] {
   // A search that reports no pauses has paused no thread.
   const pauses = coverage.pauses ?? "none";
@@ -82,7 +79,7 @@ export function describeBlindSpots(
     ...runtimeSpots,
   ];
   const withSteps = spots.map(({ bugs, step }) => `${bugs} (${step})`);
-  return [...unchecked, ...withSteps, "leaks"];
+  return [...withSteps, "leaks"];
 }
 
 /** Lists the bugs that a run in real time or as WebAssembly can't reveal. */

@@ -23,6 +23,7 @@ import {
   uncheckedNote,
 } from "../diagnosis/words/note.ts";
 import { shortfallNotes } from "../diagnosis/words/remarks.ts";
+import { abridgeUnchecked } from "../diagnosis/words/unchecked_words.ts";
 import { describeBlindSpots, hasBlindSpot } from "./blind_spots.ts";
 import type { Played } from "./engine.ts";
 import type { SearchPlan } from "./plan.ts";
@@ -61,12 +62,21 @@ export function describePass(search: PassedSearch): Pass {
   const hints = collectHints(search.seeds);
   const facts = collectFacts(search, hints.length);
   const reservations = listReservations(facts);
-  const blindSpots = [...listMissingFaults(search), ...listBlindSpots(search)];
+  const requirements = listUncheckedRequirements(search);
+  const blindSpots = [
+    ...requirements,
+    ...listMissingFaults(search),
+    ...listBlindSpots(search),
+  ];
   const verdict = describeVerdict(search, reservations);
   const opening = [...listLimits(search, facts), ...hints];
   if (search.seeds.exercised.cutsNothing) opening.push(NOTHING_CUT);
   if (blindSpots.length > 0) {
-    opening.push(uncheckedNote(joinWithAnd(blindSpots), ["leaks"]));
+    // Only a workload's requirements make the list long.
+    const text = requirements.length > 0
+      ? abridgeUnchecked(blindSpots, search.plan.isVerbose)
+      : joinWithAnd(blindSpots);
+    opening.push(uncheckedNote(text, ["leaks"]));
   }
   return { verdict, opening, reservations, blindSpots };
 }
@@ -151,14 +161,19 @@ function listMissingFaults(
   return [`partitions (${reason}: add --nemesis partition)`];
 }
 
+/** Returns the requirements of the workload that no run can check, by importance. */
+function listUncheckedRequirements(
+  { last: { options } }: PassedSearch,
+): readonly string[] {
+  return WORKLOADS[options.workload]?.create(options).unchecked ?? [];
+}
+
 function listBlindSpots(
-  { last: { options }, seeds: { coverage }, plan, raceDetectorFix }:
-    PassedSearch,
+  { seeds: { coverage }, plan, raceDetectorFix }: PassedSearch,
 ): string[] {
   if (coverage === undefined) return [];
-  const unchecked = WORKLOADS[options.workload]?.create(options).unchecked;
   const advice = { virtualTimeFix: plan.virtualTimeFix, raceDetectorFix };
-  return describeBlindSpots(coverage, advice, unchecked);
+  return describeBlindSpots(coverage, advice);
 }
 
 function describeUnreadState(

@@ -25,4 +25,6 @@ export interface SearchPlan extends SeedPlan {
   noVerdictGrade: Grade;
   /** Whether to print one line of JSON instead of text. */
   json: boolean;
+  /** Whether a pass lists all that it has not checked, however long the list is. */
+  isVerbose?: boolean;
 }

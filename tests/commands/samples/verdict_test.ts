@@ -451,7 +451,7 @@ Deno.test("samples: a pass has a row for each sample, and says what it has not c
     [
       "Valid: 1 sample passed.",
       `  1  passed  ${"n".repeat(60)}`,
-      `Not checked: any other input${races}. Only these samples ran, and the task may have more tests.`,
+      `Not checked: any other input${races}. Only these samples ran, and the exercise may have more tests.`,
     ].join("\n");
   assertEquals((await verdictOn(page, lines)).text, textWith(""));
   assertEquals(

@@ -63,7 +63,7 @@ Deno.test("callbacks: a reaper that goes on with a long threshold is only late",
 Deno.test("callbacks: a pass names what no count can show", async () =>
   match(
     await textOf(solution(2000)),
-    /^Valid: .*\nNot checked: whether an expired callback is called .*while it is idle.*old timestamps/,
+    /^Valid: .*\nNot checked: whether an expired callback is called .*--verbose lists \d+ more/,
   ));
 
 Deno.test("callbacks: the verdict shows an RPC that stayed, and its age", async () =>

@@ -93,7 +93,7 @@ const OF_UNREACHED: Record<typeof UNREACHED[number], Example> = {
   },
   "exit": {
     text:
-      "the program printed the right lines for sample 1, but then it exited with code 1. Gyre doesn't know whether the task's site accepts that",
+      "the program printed the right lines for sample 1, but then it exited with code 1. Gyre doesn't know whether the exercise's site accepts that",
     trueWith: { results: { workload: "callbacks", verdict: "valid" } },
     falseWith: { results: { workload: "echo", verdict: "valid" } },
   },

@@ -101,7 +101,7 @@ test("leaks: memory that stays for long is measured, and is a leak in the reaper
   );
   match(
     (await run(calling("n3", 2000), setting)).text,
-    /^No leak: .*\nReplies .*\nNot checked: .*whether an expired callback is called.*while it is idle/,
+    /^No leak: .*\nReplies .*\nNot checked: .*--verbose lists \d+ more/,
   );
   match(
     (await run(programOf({ ...PLAIN, spreads: "once", deadlineMs: 1e6 }))).text,

@@ -47,10 +47,7 @@ Deno.test("a pass names each kind of pause that any run has left out", () => {
 });
 
 Deno.test("each machine has its own blind spots, and leaks come last", () => {
-  assertEquals(describeBlindSpots(TRACED, {}, ["latency"]), [
-    "latency",
-    "leaks",
-  ]);
+  assertEquals(describeBlindSpots(TRACED), ["leaks"]);
   assertEquals(
     describeBlindSpots({ ...TRACED, machine: "real" }, {
       virtualTimeFix: "use Linux",

@@ -1,5 +1,6 @@
 /** The steps of a search, with made-up engines. */
 import { assert, assertEquals } from "@std/assert";
+import { doesNotMatch, match } from "node:assert";
 import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
 import type { TestOptions } from "../../../lib/tools/runner/options.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
@@ -260,9 +261,28 @@ Deno.test("a pass without partitions says so, if its nodes could have had some",
     await unchecked({ nodeIds: ["n0"] }),
     await unchecked({ nemesis: ["partition"] }),
     await unchecked({}, { causedFaults: [faultOf("partition", 0, 1)] }),
-    await unchecked({ workload: "callbacks" }),
     await unchecked({ named: undefined }),
-  ], Array(5).fill(undefined));
+  ], Array(4).fill(undefined));
+  doesNotMatch(await unchecked({ workload: "callbacks" }) ?? "", /partitions/);
+});
+
+Deno.test("a pass names two of the exercise's unchecked requirements, and all with --verbose", async () => {
+  const engine = engineOf(() => ({ coverage: [GO] }));
+  const { play } = engine;
+  engine.play = async (trial) => {
+    const played = await play(trial);
+    return { ...played, options: { ...played.options, workload: "callbacks" } };
+  };
+  const unchecked = async (isVerbose: boolean) =>
+    (await search(engine, { isVerbose })).lines.at(-1) ?? "";
+  match(
+    await unchecked(false),
+    /^Not checked: [^;]+; [^;]+\. --verbose lists \d+ more\.$/,
+  );
+  match(
+    await unchecked(true),
+    /^Not checked: .*callback.*; data races .*; leaks\.$/,
+  );
 });
 
 Deno.test("after a pass, crowded seeds run with a race detector", async () => {

@@ -163,7 +163,7 @@ function describeUnchecked(options: TestOptions): string {
   const races = isInVirtualTime(options)
     ? "; races that change the order of lines (they need real time)"
     : "";
-  return `any other input${races}. Only these samples ran, and the task may have more tests`;
+  return `any other input${races}. Only these samples ran, and the exercise may have more tests`;
 }
 
 function toJson(result: Judged): object {

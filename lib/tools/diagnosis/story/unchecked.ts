@@ -5,6 +5,7 @@ import { addedArguments } from "../../runner/samples/words.ts";
 import type { EndedRun } from "../examine.ts";
 import { missedCases } from "../words/gap_words.ts";
 import { type Note, uncheckedNote } from "../words/note.ts";
+import { abridgeUnchecked } from "../words/unchecked_words.ts";
 
 /** Returns the full list, for a report. */
 export function listUnchecked(ended: EndedRun): string[] {
@@ -25,7 +26,7 @@ export function listUnchecked(ended: EndedRun): string[] {
  * such requirements, the note names only the blind spots of virtual time or a search.
  */
 export function uncheckedNotes(ended: EndedRun): Note[] {
-  const { blindSpots = [] } = ended;
+  const { blindSpots = [], invocation } = ended;
   const requirements = listUncheckedRequirements(ended);
   if (requirements.length === 0) {
     return blindSpots.length > 0
@@ -37,10 +38,11 @@ export function uncheckedNotes(ended: EndedRun): Note[] {
     "races between messages, sleeps and threads",
     "memory that the counts leave out, such as old timestamps",
   ];
-  return [uncheckedNote(limits.join("; "), ["sim", "leaks"])];
+  const text = abridgeUnchecked(limits, invocation.isVerbose);
+  return [uncheckedNote(text, ["sim", "leaks"])];
 }
 
-/** Returns the requirements of the workload that the run has not checked. */
+/** Returns the requirements of the workload that the run has not checked, by importance. */
 function listUncheckedRequirements({ result, options }: EndedRun): string[] {
   const workload = WORKLOADS[options.workload]?.create(options);
   const unchecked = workload?.unchecked ?? [];
@@ -48,7 +50,7 @@ function listUncheckedRequirements({ result, options }: EndedRun): string[] {
   const originalSamples = added
     ? [`the sample cases without ${added}, which Gyre added for them`]
     : [];
-  return [...originalSamples, ...missedCases(result), ...unchecked];
+  return [...missedCases(result), ...originalSamples, ...unchecked];
 }
 
 /** Returns the conditions that the run never put the nodes in. */

@@ -110,7 +110,7 @@ export function exitHints(results: readonly SampleResult[]): string[] {
   const number = results.indexOf(result) + 1;
   const ending = describeEnding(result);
   return [
-    `the program printed the right lines for sample ${number}, but ${ending}. Gyre doesn't know whether the task's site accepts that`,
+    `the program printed the right lines for sample ${number}, but ${ending}. Gyre doesn't know whether the exercise's site accepts that`,
   ];
 }
 

@@ -122,7 +122,7 @@ export const COMMAND = {
         (run) => run.results.passed && hasFlag(run, "--virtual-time"),
       ),
       says(
-        "{duties}; races between messages, sleeps and threads; memory that the counts leave out, such as old timestamps",
+        "{duties}. --verbose lists {number} more",
         ({ results }) => results.passed && results.workload === "callbacks",
       ),
       says(
@@ -401,7 +401,7 @@ export const COMMAND = {
     except: "the sample's output and exit, which are not stored",
     checks: [
       says(
-        "the program printed the right lines for sample {count}, but {ending}. Gyre doesn't know whether the task's site accepts that",
+        "the program printed the right lines for sample {count}, but {ending}. Gyre doesn't know whether the exercise's site accepts that",
         ({ results }) =>
           results.workload === "callbacks" && results.verdict === "valid",
       ),

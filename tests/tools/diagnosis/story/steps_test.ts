@@ -170,10 +170,27 @@ Deno.test("unchecked: a test that has missed some duties also names the other co
       note,
     ) => [noteText(note), note.suggests]),
     [
-      "Not checked: late replies, as this run had too few requests; races between messages, sleeps and threads; memory that the counts leave out, such as old timestamps.",
+      "Not checked: late replies, as this run had too few requests; races between messages, sleeps and threads. --verbose lists 1 more.",
       ["sim", "leaks"],
     ],
   );
+});
+
+Deno.test("unchecked: a long list shows its first two items, and all with --verbose", () => {
+  const findings = [
+    finding({ outcome: "pass", kind: "unchecked", text: "late replies" }),
+  ];
+  const ended = endedWith(["-w", "callbacks"], { findings });
+  const itemsWith = (isVerbose: boolean) => {
+    const invocation = { ...ended.invocation, isVerbose };
+    return uncheckedNotes({ ...ended, invocation })[0]!.text.split("; ");
+  };
+  const [missed, requirement, ...rest] = itemsWith(true);
+  assertEquals(missed, "late replies, as this run had too few requests");
+  assertEquals(itemsWith(false), [
+    missed,
+    `${requirement}. --verbose lists ${rest.length} more.`,
+  ]);
 });
 
 Deno.test("unchecked: a search names other seeds, and its own blind spots", () => {

@@ -117,16 +117,16 @@ Deno.test("the first sample that passes but ends badly gets a hint", () => {
     ]);
   assertEquals(hints(exit(0)), []);
   assertEquals(hints(exit(3)), [
-    "the program printed the right lines for sample 3, but then it exited with code 3. Gyre doesn't know whether the task's site accepts that",
+    "the program printed the right lines for sample 3, but then it exited with code 3. Gyre doesn't know whether the exercise's site accepts that",
   ]);
   assertEquals(hints({ ...exit(1), error: "KeyError: 'a'" }), [
-    "the program printed the right lines for sample 3, but then it exited with code 1: KeyError: 'a'. Gyre doesn't know whether the task's site accepts that",
+    "the program printed the right lines for sample 3, but then it exited with code 1: KeyError: 'a'. Gyre doesn't know whether the exercise's site accepts that",
   ]);
   assertEquals(hints({ isCut: true, lines: ["a", "b"] }), [
-    "the program printed the right lines for sample 3, but Gyre ended it after 2 lines. Gyre doesn't know whether the task's site accepts that",
+    "the program printed the right lines for sample 3, but Gyre ended it after 2 lines. Gyre doesn't know whether the exercise's site accepts that",
   ]);
   assertEquals(hints({}), [
-    "the program printed the right lines for sample 3, but it did not exit within 2 s, although its input had ended. Gyre doesn't know whether the task's site accepts that",
+    "the program printed the right lines for sample 3, but it did not exit within 2 s, although its input had ended. Gyre doesn't know whether the exercise's site accepts that",
   ]);
   assertEquals(
     addedArguments([

@@ -138,5 +138,5 @@ function listUncheckedBugs(
   if (lifetimeMs === undefined) return { unchecked };
   const seconds = lifetimeMs / 1000;
   const deadline = `whether callbacks are gone after ${seconds} s`;
-  return { unchecked: [...unchecked, deadline], suggests: ["test"] };
+  return { unchecked: [deadline, ...unchecked], suggests: ["test"] };
 }
