@@ -11,6 +11,7 @@ const WORDS = {
   "mistake": /\d+ hints?/,
   "missing-replies": /\d+ requests? got no reply/,
   "errors": /\d+ requests? got (an )?error/,
+  "slow-replies": /slow replies left time for only \d+ requests/,
   "risk": /\d+ hints?/,
   "unjudged-limit": /limit on messages was not applied/,
   "no-split": /no partition cut the cluster in two/,
@@ -28,6 +29,7 @@ function factsOf({ results, history, printed }: StoredRun) {
     "hints": /^Hint: /m.test(printed),
     "missing-replies": history.some(({ unanswered }) => unanswered),
     "errors": history.some(({ code }) => code !== undefined && !isAnswer(code)),
+    "slow-replies": /or more, so Gyre could send only/.test(printed),
     "unjudged-limit": /limit of \d+ doesn't apply/.test(printed),
     "no-split": printed.includes("always left a path"),
     "changed-options": printed.includes("differs from the official challenge"),
@@ -71,9 +73,10 @@ export function unclearSearches(command: string, printed: string): string[] {
   const [verdict] = /^.*seeds passed.*? in .*/m.exec(printed) ?? [];
   if (!verdict || !/^\(|^All/.test(verdict)) return [];
   const hasReservation =
-    /^Hint: |^\d+ requests? got |^The partitions always|^Rare bugs/m.test(
-      printed,
-    ) ||
+    /^Hint: |^\d+ requests? got |^The partitions always|^Rare bugs|could send only/m
+      .test(
+        printed,
+      ) ||
     /--(nodes|time-limit|latency) |old_build/.test(command);
   const isQualified = /^\(| instead of | s, (but|with) /.test(verdict);
   return hasReservation === isQualified ? [] : [verdict];

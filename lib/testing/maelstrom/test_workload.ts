@@ -147,6 +147,8 @@ export interface TestWorkload extends Workload {
   ): MissingEvidence | undefined;
   /** Descriptions of the requirements that no Gyre command verifies. */
   unchecked?: readonly string[];
+  /** Whether a correct node replies without waiting for anything, such as a peer or a store. */
+  repliesAtOnce?: boolean;
   /** Whether a test measures how long values take to reach all nodes. */
   hasStableLatencies?: boolean;
   /** The request types that may fail every time without failing the test. */

@@ -161,7 +161,7 @@ interface RunNotes {
 function writeNotes(run: Case, { result, options }: EndedRun): RunNotes {
   if (result.outcome !== "valid") {
     return {
-      notes: failureNotes(run, options.bin),
+      notes: failureNotes(run, options),
       hints: [],
       hasMistake: false,
     };

@@ -13,9 +13,15 @@ import {
 import { allAdvice } from "../languages/runtimes.ts";
 import { runtimeAt } from "../process/stack_signals.ts";
 import { USAGE } from "../runner/log_errors.ts";
+import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { findDeadThread, findExit, shortened } from "./analysis/node_error.ts";
 import { findRemedy } from "./analysis/remedies.ts";
+import {
+  expectsPromptReplies,
+  isAlwaysSlow,
+  measurePace,
+} from "./analysis/slow_replies.ts";
 import type { Case } from "./case.ts";
 import { nodeNotes } from "./node_facts.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
@@ -23,17 +29,14 @@ import type { Losses } from "./trail/losses.ts";
 import type { Trail } from "./trail/trail.ts";
 import { fixNotes, fixText } from "./words/fix_words.ts";
 import { createNotes, type Note } from "./words/note.ts";
+import { NEEDLESS_WAIT } from "./words/remarks.ts";
 
 /** The advice for a program that has printed its usage. */
 export const HOW_TO_PASS_ARGUMENTS =
   "To pass arguments or variables, test one challenge at a time: gyre test 1 --bin PROGRAM --env NAME=VALUE -- ARGUMENTS";
 
-/**
- * Returns the notes on a failure, in the order in which they are shown.
- *
- * @param bin The path of the program, which reveals its language.
- */
-export function failureNotes(run: Case, bin: string): Note[] {
+/** Returns the notes on a failure, in the order in which they are shown. */
+export function failureNotes(run: Case, options: TestOptions): Note[] {
   const { result, causes } = run;
   const notes = [
     ...mistakeNotes(result),
@@ -41,7 +44,8 @@ export function failureNotes(run: Case, bin: string): Note[] {
     ...putHintsLast(causes).flatMap((cause) => causeNotes(cause, result)),
     ...nodeNotes(run),
     ...STACK_RULES.flatMap((rule) => rule.notes?.(run) ?? []),
-    ...languageNotes(run, bin),
+    ...languageNotes(run, options.bin),
+    ...slownessNotes(run, options),
     ...adviceNotes(run),
   ].sort((a, b) => rankNote(a) - rankNote(b));
   // Suggest no fix after a thread has died: the node may have the right logic,
@@ -130,6 +134,18 @@ function languageNotes({ result, causes }: Case, bin: string): Note[] {
   if (!pitfall) return [];
   const text = runtimeAt(bin)?.advice?.[pitfall];
   return text ? [{ label: "Hint", kind: "pitfall", text }] : [];
+}
+
+/** Points out slow replies, and says where to look, if the node had nothing to wait for. */
+function slownessNotes({ result, causes }: Case, options: TestOptions): Note[] {
+  if (!expectsPromptReplies(options)) return [];
+  const isCause = causes.some(({ kind }) => ALL_RULES[kind].showsSlowReply);
+  if (isCause) return [NEEDLESS_WAIT];
+  const pace = measurePace(result, options);
+  if (!isAlwaysSlow(pace)) return [];
+  const text =
+    `Each reply took ${pace.atLeastMs} ms or more, so the node's other work may be late, too.`;
+  return [{ kind: "slow-replies", text }, NEEDLESS_WAIT];
 }
 
 /** Returns the fix for a mistake that the node's error or the problem itself names. */

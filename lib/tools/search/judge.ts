@@ -134,8 +134,11 @@ function findStuckNode(history: readonly HistoryEntry[]): Finding[] {
   const earlier = first === stuck
     ? ""
     : `operation ${first.index}, "${requestTypeOf(first)}", or `;
-  const text =
-    `${node} is stuck: it did not answer ${earlier}its final "${type}"`;
+  const missed = `did not answer ${earlier}its final "${type}"`;
+  // A node that has answered late may only be slow.
+  const text = first.isAnsweredLate
+    ? `${node} ${missed} in time`
+    : `${node} is stuck: it ${missed}`;
   return [{
     check: "progress",
     outcome: "fail",

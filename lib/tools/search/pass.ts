@@ -10,6 +10,7 @@ import {
   listReservations,
   type PassFacts,
 } from "../diagnosis/analysis/reservations.ts";
+import { onlyIfSlow } from "../diagnosis/analysis/slow_replies.ts";
 import type { SearchWords } from "../diagnosis/examine.ts";
 import { replicationHints } from "../diagnosis/hints.ts";
 import {
@@ -125,6 +126,7 @@ function collectFacts(
     gap: seeds.unread?.gap,
     errorReplies: seeds.errorReplies,
     missingReplies: onlyMissing(seeds.replyCounts),
+    slowReplies: onlyIfSlow(seeds.pace),
     hints: hintCount,
     hasMistake: seeds.hasMistake,
     lacksSplit: lacksSplit ? true : undefined,

@@ -16,6 +16,12 @@ import {
   joinReplyCounts,
   type MissingReplies,
 } from "../diagnosis/analysis/missing_replies.ts";
+import {
+  joinPaces,
+  measurePace,
+  NO_REQUESTS,
+  type ReplyPace,
+} from "../diagnosis/analysis/slow_replies.ts";
 import { checkHints, listCautions } from "../diagnosis/hints.ts";
 import type { Note } from "../diagnosis/words/note.ts";
 import type { Coverage } from "../languages/runtime.ts";
@@ -58,6 +64,8 @@ export class Seeds {
   errorReplies: readonly ErrorReplies[] = [];
   /** The requests of unbroken seeds by type, and how many got no reply. */
   replyCounts: readonly MissingReplies[] = [];
+  /** The planned and the sent requests of unbroken seeds, and their slow replies. */
+  pace: ReplyPace = NO_REQUESTS;
   /** The ways in which partitions have split the clusters of unbroken seeds. */
   readonly splits: Set<Split> = new Set();
   /**
@@ -305,6 +313,10 @@ export class Seeds {
       ...this.replyCounts,
       ...countReplies(result),
     ]);
+    // Only the runs of a program have a script, which says how many requests were planned.
+    if (options.script) {
+      this.pace = joinPaces(this.pace, measurePace(result, options));
+    }
     this.splits.add(classifySplit(result, options));
   }
 

@@ -5,10 +5,12 @@ import { FACTS } from "./table.ts";
 export const KINDS_OF_PROGRAMS = [
   "logged-error",
   "mutual-wait",
+  "needless-wait",
   "node-call",
   "null-reads",
   "pitfall",
   "repeat-error",
+  "slow-replies",
   "stacks",
   "unreleased-lock",
   "waits",

@@ -47,6 +47,10 @@ const EXAMPLES: [Reservation, string][] = [
     "3 requests got no reply in time",
   ],
   [{ kind: "errors", count: 4, code: 13 }, "4 requests got error 13"],
+  [
+    { kind: "slow-replies", requests: 12 },
+    "slow replies left time for only 12 requests",
+  ],
   [{ kind: "risk", hints: 1 }, "1 hint"],
   [{ kind: "unjudged-limit" }, "the limit on messages was not applied"],
   [{ kind: "no-race-detector" }, "no race detector"],
@@ -96,7 +100,7 @@ Deno.test("a run that was stored without reservations gets them from its other f
 });
 
 Deno.test("a total and a watch count passes apart, and name the most important reservation of all rows", () => {
-  const endings = [[], [EXAMPLES[14]![0]], [EXAMPLES[11]![0]]].map((
+  const endings = [[], [EXAMPLES[15]![0]], [EXAMPLES[12]![0]]].map((
     reservations,
   ) => ({ ...plainEnding("valid"), reservations }));
   const rows = endings.map((ending, i) => (

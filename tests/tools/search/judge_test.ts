@@ -92,6 +92,17 @@ Deno.test("a node fails if it sends as many surplus replies as it omits, in a ru
   }
 });
 
+Deno.test("a node that has answered late is not called stuck", () => {
+  const history = historyOf({ ...SILENT, isAnsweredLate: true }, {
+    ...SILENT,
+    final: true,
+  });
+  assertEquals(
+    judge({ history }).findings[0]?.text,
+    'n0 did not answer operation 0, "read", or its final "read" in time',
+  );
+});
+
 Deno.test("a node is stuck if it misses a final request, unless its output is ignored", () => {
   assertEquals(judge({ history: STUCK }).findings[0], {
     check: "progress",

@@ -285,6 +285,24 @@ Deno.test("a pass names two of the exercise's unchecked requirements, and all wi
   );
 });
 
+Deno.test("a pass has a reservation if slow replies have cost its seeds most of their requests", async () => {
+  const history = historyOf(...times(2, { f: "pending", completedAt: 500 }));
+  const engine = engineOf(() => ({ history }));
+  const { play } = engine;
+  const script = { requests: times(20, {}) } as TestOptions["script"] & object;
+  engine.play = async (trial) => {
+    const played = await play(trial);
+    const options = { ...played.options, workload: "callbacks", script };
+    return { ...played, options };
+  };
+  const { lines: [verdict, reason] } = await search(engine);
+  match(verdict ?? "", /, but slow replies left time for only 4 requests/);
+  match(
+    reason ?? "",
+    /^Each reply took 500 ms or more, .* instead of about 40/,
+  );
+});
+
 Deno.test("after a pass, crowded seeds run with a race detector", async () => {
   const plain = engineOf(() => ({ coverage: [GO] }));
   const searchRaces = async (result: Partial<TestResult>) => {

@@ -111,6 +111,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     // Keep reporting floods, because a flood may be why the reply was slow.
     hides: REPLY_DEFAULTS.hides.filter((kind) => !(kind in FLOOD_RULES)),
     holdsDespiteDelays: "never",
+    showsSlowReply: true,
     describe: ({ node, ms: delayMs, messages: [request] }) =>
       say`${node} replied to ${formatType(request)} only after ${at(delayMs)}`,
     blame: blameCauseItself,

@@ -53,6 +53,8 @@ export interface Rule<C = AnyCause, Found = C> {
   pitfall?: "rounding";
   /** Set if a report draws the cause's operations on a time axis. */
   drawsOperations?: true;
+  /** Set if the node did reply, but took too long. */
+  showsSlowReply?: true;
   /**
    * The fix for every cause of this kind. Omit it if the fix depends on the
    * run, and have `find` set the cause's `remedy` instead.

@@ -173,6 +173,7 @@ export function callbacksTest(
       pending_count: { count: "integer" },
     },
     keepsClient: () => true,
+    repliesAtOnce: true,
     leakLoad: {
       createUpdate: fire,
       repeated: [fire(0)],

@@ -9,6 +9,7 @@ import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import type { Caveats, StaleBuild } from "../../languages/runtime.ts";
 import { commonCode, type ErrorReplies, sumCounts } from "./error_replies.ts";
 import { type MissingReplies, totalMissing } from "./missing_replies.ts";
+import type { ReplyPace } from "./slow_replies.ts";
 import type { Stuck } from "./stuck.ts";
 
 /** A fact that weakens a pass. Users' scripts read these in `--json`. */
@@ -27,6 +28,8 @@ export type Reservation =
   | { kind: "unconfirmed" }
   | { kind: "missing-replies"; count: number; late: number }
   | { kind: "errors"; count: number; code: number | undefined }
+  /** Slow replies have left time for only this many requests. */
+  | { kind: "slow-replies"; requests: number }
   /** The hints only warn of risks. */
   | { kind: "risk"; hints: number }
   | { kind: "unjudged-limit" }
@@ -49,13 +52,14 @@ const RANKS: Readonly<Record<Reservation["kind"], number>> = {
   "unconfirmed": 5,
   "missing-replies": 6,
   "errors": 7,
-  "risk": 8,
-  "unjudged-limit": 9,
-  "no-race-detector": 10,
-  "no-split": 11,
-  "few-seeds": 12,
-  "other-size": 13,
-  "changed-options": 14,
+  "slow-replies": 8,
+  "risk": 9,
+  "unjudged-limit": 10,
+  "no-race-detector": 11,
+  "no-split": 12,
+  "few-seeds": 13,
+  "other-size": 14,
+  "changed-options": 15,
 };
 
 /**
@@ -73,6 +77,8 @@ export interface PassFacts extends Pick<Caveats, "staleBuild"> {
   gap?: Gap | undefined;
   errorReplies?: readonly ErrorReplies[] | undefined;
   missingReplies?: readonly MissingReplies[] | undefined;
+  /** Set if slow replies have cost most of the requests. */
+  slowReplies?: ReplyPace | undefined;
   /**
    * Set if a missed limit was ignored, because the test's options inflate the
    * figure.
@@ -106,7 +112,7 @@ export function listBuildWarnings(
 
 /** Returns the reservations of a pass, by importance. */
 export function listReservations(facts: PassFacts): Reservation[] {
-  const { stuck, gap, hints, hasMistake } = facts;
+  const { stuck, gap, slowReplies, hints, hasMistake } = facts;
   const reservations = [
     ...listBuildWarnings(facts),
     ...forMissingReplies(facts.missingReplies),
@@ -115,6 +121,9 @@ export function listReservations(facts: PassFacts): Reservation[] {
   ];
   if (stuck) reservations.push({ kind: "stuck", stuck });
   if (gap) reservations.push({ kind: "proves-little", gap });
+  if (slowReplies) {
+    reservations.push({ kind: "slow-replies", requests: slowReplies.sent });
+  }
   if (hints > 0) {
     reservations.push({ kind: hasMistake ? "mistake" : "risk", hints });
   }

@@ -19,6 +19,7 @@ import { countErrorReplies } from "./error_replies.ts";
 import { computeFigures, type Figures } from "./figures.ts";
 import { findLateRun, isClearMiss, type LateRun } from "./lag.ts";
 import { countReplies, onlyMissing } from "./missing_replies.ts";
+import { measurePace, onlyIfSlow } from "./slow_replies.ts";
 import { findStuckNodes } from "./stuck.ts";
 import {
   type CheckedLimit,
@@ -155,7 +156,10 @@ function findWeaknesses(
   result: TestResult,
   options: TestOptions,
   workload: TestWorkload | undefined,
-): Pick<Summary, "gap" | "errorReplies" | "missingReplies" | "lacksSplit"> {
+): Pick<
+  Summary,
+  "gap" | "errorReplies" | "missingReplies" | "slowReplies" | "lacksSplit"
+> {
   const isUnsplit = classifySplit(result, options) === "unsplit";
   return {
     gap: workload
@@ -163,6 +167,7 @@ function findWeaknesses(
       : undefined,
     errorReplies: countErrorReplies(result),
     missingReplies: onlyMissing(countReplies(result)),
+    slowReplies: onlyIfSlow(measurePace(result, options)),
     lacksSplit: isUnsplit ? true : undefined,
   };
 }

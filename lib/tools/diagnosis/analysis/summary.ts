@@ -15,6 +15,7 @@ import type { Figures } from "./figures.ts";
 import type { LateRun } from "./lag.ts";
 import type { MissingReplies } from "./missing_replies.ts";
 import type { Reservation } from "./reservations.ts";
+import type { ReplyPace } from "./slow_replies.ts";
 import type { Stuck } from "./stuck.ts";
 import type { TrafficFigures } from "./traffic_figures.ts";
 
@@ -76,6 +77,8 @@ export interface Summary {
   errorReplies?: readonly ErrorReplies[] | undefined;
   /** The requests of a valid run that got no reply in time. */
   missingReplies?: readonly MissingReplies[] | undefined;
+  /** Set if slow replies have cost a valid run most of its requests. */
+  slowReplies?: ReplyPace | undefined;
   /** Set if the partitions of a valid run always left a path between all nodes. */
   lacksSplit?: true | undefined;
   /** The nodes that have stopped answering. */

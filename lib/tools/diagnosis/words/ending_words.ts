@@ -40,6 +40,10 @@ function toPhrase(reservation: Reservation): Phrase {
       return ["but", briefMissingText(reservation)];
     case "errors":
       return ["but", briefErrorsText(reservation)];
+    case "slow-replies": {
+      const requests = plural(reservation.requests, "request");
+      return ["but", `slow replies left time for only ${requests}`];
+    }
     case "unjudged-limit":
       return ["but", "the limit on messages was not applied"];
     case "no-race-detector":

@@ -18,6 +18,7 @@ import {
   type MissingReplies,
   totalMissing,
 } from "../analysis/missing_replies.ts";
+import type { ReplyPace } from "../analysis/slow_replies.ts";
 import type { CheckedLimit, Summary } from "../analysis/summary.ts";
 import { createNotes, type Note } from "./note.ts";
 
@@ -29,6 +30,13 @@ const NO_SPLIT: Note = {
   text:
     "The partitions always left a path between all nodes, so they may not have needed retries. Try more seeds.",
   suggests: ["sim"],
+};
+
+/** The advice on slow replies, for a workload whose nodes need not wait. */
+export const NEEDLESS_WAIT: Note = {
+  kind: "needless-wait",
+  text:
+    "No reply in this workload has to wait. Look for a sleep or slow work in the loop that reads stdin, in a handler, or while a lock is held.",
 };
 
 /** Counts error replies in a few words, such as "34 requests got error 22". */
@@ -47,16 +55,28 @@ export function briefMissingText(
   return `${plural(count, "request")} got ${missing}`;
 }
 
-/** Describes the errors and the missing replies of a valid test or search, and partitions that were too mild. */
+/** Describes the errors and the missing or slow replies of a valid test or search, and partitions that were too mild. */
 export function shortfallNotes(
-  facts: Pick<Summary, "errorReplies" | "missingReplies" | "lacksSplit">,
+  facts: Pick<
+    Summary,
+    "errorReplies" | "missingReplies" | "slowReplies" | "lacksSplit"
+  >,
 ): Note[] {
-  const { errorReplies = [], missingReplies = [], lacksSplit } = facts;
+  const { errorReplies = [], missingReplies = [], slowReplies, lacksSplit } =
+    facts;
   return [
     ...createNotes("error-replies", errorsText(errorReplies)),
     ...createNotes("missing-replies", missingText(missingReplies)),
+    ...slowReplies ? [slowRepliesNote(slowReplies), NEEDLESS_WAIT] : [],
     ...lacksSplit ? [NO_SPLIT] : [],
   ];
+}
+
+function slowRepliesNote({ planned, sent, slow, atLeastMs }: ReplyPace): Note {
+  const replies = slow === sent ? "Each reply" : `${slow} replies`;
+  const text =
+    `${replies} took ${atLeastMs} ms or more, so Gyre could send only ${sent} requests instead of about ${planned}. That proves little.`;
+  return { kind: "slow-replies", text };
 }
 
 /** Names the most frequent error replies, if there are any. */

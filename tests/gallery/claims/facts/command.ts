@@ -11,9 +11,17 @@ import {
   operations,
   rejectedLines,
 } from "../queries.ts";
-import type { Run } from "../run.ts";
+import type { Message, Run } from "../run.ts";
 import { itemsOf } from "../texts.ts";
 import { hasRoundedIds } from "./results.ts";
+
+/** A reply's time is rounded to whole ms. */
+const ROUNDING_MS = 1;
+
+/** Whether a request got its reply after `ms` or later. */
+function hasTaken({ t, reply }: Message, ms: number): boolean {
+  return reply !== undefined && reply.t - t >= ms - ROUNDING_MS;
+}
 
 /** The words for each reason why a repeat has found no lines. */
 const LACKS: Readonly<Record<Exclude<Lack["kind"], "tool">, RegExp>> = {
@@ -154,6 +162,36 @@ export const COMMAND = {
             return all.length === +whole! &&
               all.filter(isUnanswered).length === +part!;
           }),
+      ),
+    ],
+  },
+  "slow-replies": {
+    fact:
+      "The run has so many operations, and the replies to all of them, or to so many, took this long.",
+    except: "the number of planned requests",
+    checks: [
+      says(
+        "<Each reply|{count} replies> took {ms} ms or more, so Gyre could send only {count2} requests instead of about {count3}. That proves little",
+        ({ operations }, { count, ms, count2 }) =>
+          operations.length === +count2 &&
+          operations.filter((request) => hasTaken(request, +ms)).length ===
+            +(count || count2),
+      ),
+      says(
+        "Each reply took {ms} ms or more, so the node's other work may be late, too",
+        ({ operations }, { ms }) =>
+          operations.length > 0 &&
+          operations.every((request) => hasTaken(request, +ms)),
+      ),
+    ],
+  },
+  "needless-wait": {
+    fact:
+      "The workload is that of the exercise, whose requests need no answer from anyone else.",
+    checks: [
+      says(
+        "No reply in this workload has to wait. {advice}",
+        ({ results }) => results.workload === "callbacks",
       ),
     ],
   },

@@ -114,7 +114,7 @@ export const EXAMPLES = {
           hasFailedWith(reason, example),
       ),
       failed(
-        '{node} is stuck: it did not answer [operation {op}, "{first}", or ]its final "{type}"',
+        '{node} [is stuck: it ]did not answer [operation {op}, "{first}", or ]its final "{type}"[ in time]',
         (example, { node, op, first, type }, { story }) =>
           example.dest === node && isUnanswered(example) &&
           example.body.type === (first || type) &&
