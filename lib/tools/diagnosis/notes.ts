@@ -10,12 +10,13 @@ import {
   formatType,
   joinPhrases,
 } from "../../testing/explain/phrases.ts";
-import { allAdvice } from "../languages/runtimes.ts";
+import { findKnownFix } from "../languages/runtimes.ts";
 import { runtimeAt } from "../process/stack_signals.ts";
 import { USAGE } from "../runner/log_errors.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { findDeadThread, findExit, shortened } from "./analysis/node_error.ts";
+import { findLoggedError } from "./analysis/problems.ts";
 import { findRemedy } from "./analysis/remedies.ts";
 import {
   expectsPromptReplies,
@@ -48,10 +49,12 @@ export function failureNotes(run: Case, options: TestOptions): Note[] {
     ...slownessNotes(run, options),
     ...adviceNotes(run),
   ].sort((a, b) => rankNote(a) - rankNote(b));
-  // Suggest no fix after a thread has died: the node may have the right logic,
+  // After a thread has died, suggest only the fix for its error: the node may have the right logic,
   // and only have lost the thread that runs it.
   const hasDeadThread = findDeadThread(result) !== undefined;
-  return hasDeadThread ? notes.filter(({ label }) => label !== "Fix") : notes;
+  const isOtherFix = ({ label, kind }: Note) =>
+    label === "Fix" && kind !== "known-error";
+  return hasDeadThread ? notes.filter((note) => !isOtherFix(note)) : notes;
 }
 
 function putHintsLast(causes: readonly AnyCause[]): AnyCause[] {
@@ -157,7 +160,11 @@ function adviceNotes(run: Case): Note[] {
   const error = run.problem.kind === "no-set-up"
     ? findLoggedText(run)
     : crashError;
-  const [fix] = allAdvice("fixFor").flatMap((fixFor) => fixFor(error) ?? []);
+  const fix = findKnownFix(
+    error,
+    run.result.threadError?.text,
+    findLoggedError(run.result)?.text,
+  );
   return fix
     ? [{ label: "Fix", kind: "known-error", text: `${fix}.` }]
     : fixNotes(findRemedy(run));

@@ -1,6 +1,7 @@
 /** Gyre's support for C# and the other languages of .NET. */
 import type { Crash, Runtime, Variables, VirtualRun } from "./runtime.ts";
 import { betweenThreads } from "./shared/blind_spots.ts";
+import { changedCollectionFix } from "./shared/changed_collection.ts";
 import { findExceptions } from "./shared/stacks.ts";
 
 /**
@@ -22,6 +23,12 @@ export const dotnet: Runtime = {
   },
   variables,
   errors: { find: (log) => findExceptions(log, (_, below) => placesIn(below)) },
+  advice: {
+    knownErrors: [{
+      error: /InvalidOperationException: Collection was modified/,
+      fix: changedCollectionFix("items.ToList()"),
+    }],
+  },
 };
 
 /**

@@ -6,6 +6,7 @@
 import { extname, posix } from "node:path";
 import type { Launch, Runtime, ScriptFile } from "./runtime.ts";
 import { betweenThreads } from "./shared/blind_spots.ts";
+import { changedCollectionFix } from "./shared/changed_collection.ts";
 import { notInPath, shownPath } from "./shared/program_errors.ts";
 
 /** The interpreter for each file extension. */
@@ -45,6 +46,12 @@ export const otherInterpreter: Runtime = {
         EXCEPTION.test(text) ? { at, text, places: [] } : []
       ),
     inThread: /^#<Thread:.* terminated with exception/,
+  },
+  advice: {
+    knownErrors: [{
+      error: /can't add a new (key into hash|item into set) during iteration/,
+      fix: changedCollectionFix("hash.to_a"),
+    }],
   },
 };
 

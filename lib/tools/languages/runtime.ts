@@ -591,6 +591,13 @@ export interface Advice {
   rounding?: string;
   /** A sentence on a common reason for a second reply to `init`. */
   secondInit?: string;
-  /** Returns the fix for a crash that beginners meet, or for such an error in a node's log. */
-  fixFor?(crash: string): string | undefined;
+  /** The errors that beginners meet, in a crash or in a node's log. */
+  knownErrors?: readonly KnownError[];
+}
+
+/** An error whose text is enough to say what to change. */
+export interface KnownError {
+  error: RegExp;
+  /** The text after "Fix:", without a full stop. */
+  fix: string;
 }

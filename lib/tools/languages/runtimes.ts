@@ -95,6 +95,17 @@ export function allAdvice<Key extends keyof Advice>(
   );
 }
 
+/** Returns the fix for the first of some errors that a language knows. */
+export function findKnownFix(
+  ...errors: (string | undefined)[]
+): string | undefined {
+  const known = allAdvice("knownErrors").flat();
+  const [first] = errors.flatMap((text = "") =>
+    known.filter(({ error }) => error.test(text))
+  );
+  return first?.fix;
+}
+
 /** Returns the environment of a node. */
 export function variablesFor(user: Variables, virtual?: VirtualRun): Variables {
   let env = user;

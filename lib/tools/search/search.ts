@@ -9,11 +9,17 @@ import type {
 } from "../report/terminal/command_result.ts";
 import type { Grade } from "../diagnosis/analysis/ending.ts";
 import {
+  findCrash,
+  findDeadThread,
+  hasStack,
+} from "../diagnosis/analysis/node_error.ts";
+import {
   listBuildWarnings,
   type Reservation,
 } from "../diagnosis/analysis/reservations.ts";
 import type { SearchWords } from "../diagnosis/examine.ts";
 import { type Statement, statementLines } from "../diagnosis/words/note.ts";
+import { findKnownFix } from "../languages/runtimes.ts";
 import type { TestResult } from "../runner/result.ts";
 import { plural } from "../../util/plural.ts";
 import {
@@ -270,6 +276,7 @@ export class Search {
    * that it needs, and compares it with milder runs.
    */
   async #concludeFailure(chosen: Played): Promise<EndWithRun> {
+    if (hasKnownError(chosen.result)) return this.#concludeAtOnce(chosen);
     this.#showStep(`Seed ${chosen.seed} fails. Playing it again`);
     const firstReplay = await this.#playAgain(chosen);
     const mayShrink = this.#mayShrink(chosen, firstReplay);
@@ -295,6 +302,20 @@ export class Search {
     };
     const words = failureWords(failure, this.#seeds, this.#plan);
     return { outcome: chosen.result.outcome, run: runToShow, words };
+  }
+
+  /** Ends a search whose failure needs no further runs to be understood. */
+  #concludeAtOnce(run: Played): EndWithRun {
+    const failure = {
+      found: run,
+      small: run,
+      shown: run,
+      isCutShort: false,
+      again: undefined,
+      beyond: {},
+    };
+    const words = failureWords(failure, this.#seeds, this.#plan);
+    return { outcome: run.result.outcome, run, words };
   }
 
   /**
@@ -368,9 +389,8 @@ export class Search {
     const isRepeatable = replay !== undefined && isSameRun(run.result, replay);
     if (!engine.isRealTime && !isRepeatable) return undefined;
     const { races = [], crash } = run.result;
-    const hasCrashStack = (crash?.stack?.length ?? 0) > 0;
     const showsSourceLines = hasOnlyRaces(run.result) ||
-      (races.length > 0 && hasCrashStack);
+      (races.length > 0 && hasStack(crash));
     if (!engine.findSwitch || showsSourceLines) return undefined;
     this.#showStep(
       `Seed ${run.seed} fails. Testing whether it needs a thread switch`,
@@ -417,6 +437,12 @@ export class Search {
   #elapsedMs(): number {
     return performance.now() - this.#startedAt;
   }
+}
+
+/** Whether a run ended in an error that names its line, and whose fix Gyre knows. */
+function hasKnownError(result: TestResult): boolean {
+  const error = findCrash(result) ?? findDeadThread(result);
+  return hasStack(error) && findKnownFix(error?.text) !== undefined;
 }
 
 /**

@@ -48,10 +48,10 @@ const solution =
 const textOf = async (program: FakeProgram) =>
   (await testProgram("-w callbacks", program)).text;
 
-Deno.test("callbacks: a reaper whose thread has died has stopped, and the verdict shows its exception", async () =>
+Deno.test("callbacks: a reaper whose thread has died has stopped, and the verdict leads with its exception", async () =>
   match(
     await textOf(solution(2000, 7)),
-    /^Invalid: \d\d callbacks are still pending after 3.0 s: reaping has stopped.*\n +expected +0 .*\n +found +\d\d .*\n\nSeen: the RPC .*its callback, or an earlier one,.*\nSeen: a thread or task of n1 had an uncaught error or a panic at 3\.\d\d s: KeyError: 3 \(a\.py:7\)\n/,
+    /^Invalid: a thread of n1 died of KeyError: 3 \(a\.py:7\)\.\n +The failed check: \d\d callbacks are still pending after 3.0 s: reaping has stopped.*\n +expected +0 .*\n +found +\d\d .*\n\nSeen: the RPC .*its callback, or an earlier one,/,
   ));
 
 Deno.test("callbacks: a reaper that goes on with a long threshold is only late", async () => {

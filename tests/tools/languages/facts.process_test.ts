@@ -1,5 +1,6 @@
 /** The facts that each language gives to the rest of Gyre: its tools, signals, marks and advice. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { match } from "node:assert/strict";
 import { join } from "node:path";
 import {
   compilerCommand,
@@ -19,6 +20,7 @@ import type {
 import {
   all,
   allAdvice,
+  findKnownFix,
   RUNTIMES,
   variablesFor,
   wasmExample,
@@ -96,15 +98,46 @@ posixTest(
 );
 
 Deno.test("only the crashes that beginners meet have a fix", () => {
-  const fixesFor = (crash: string) =>
-    allAdvice("fixFor").flatMap((fixFor) => fixFor(crash) ?? []);
-  assertEquals(fixesFor("OSError: [WinError 10038] not a socket"), [
-    "on Windows, select() takes only sockets: read stdin in a thread, and pass on its lines through a queue.Queue",
-  ]);
-  assertEquals(fixesFor("NoClassDefFoundError: A. ClassNotFoundException"), [
-    "that class is not on the class path. Build a jar with its dependencies, with Maven's shade plugin or Gradle's shadow plugin",
-  ]);
-  assertEquals(fixesFor("KeyError: 1"), []);
+  match(
+    findKnownFix("OSError: [WinError 10038] not a socket") ?? "",
+    /^on Windows, select/,
+  );
+  match(
+    findKnownFix(
+      undefined,
+      "NoClassDefFoundError: A. ClassNotFoundException",
+    ) ?? "",
+    /^that class is not on the class path/,
+  );
+  assertEquals(findKnownFix("KeyError: 1", undefined), undefined);
+});
+
+Deno.test("a collection that changes during a loop needs a copy or a lock, in each language's terms", () => {
+  const copies = {
+    "RuntimeError: dictionary changed size during iteration": "list(d.items())",
+    "RuntimeError: dictionary keys changed during iteration": "list(d.items())",
+    "RuntimeError: OrderedDict mutated during iteration": "list(d.items())",
+    "RuntimeError: deque mutated during iteration": "list(items)",
+    "RuntimeError: Set changed size during iteration": "list(items)",
+    "java.util.ConcurrentModificationException (A.java:8)":
+      "new ArrayList<>(map.keySet())",
+    "a.rb:3:in `block': can't add a new key into hash during iteration (RuntimeError)":
+      "hash.to_a",
+    "System.InvalidOperationException: Collection was modified; enumeration operation may not execute.":
+      "items.ToList()",
+  };
+  for (const [error, copy] of Object.entries(copies)) {
+    const fix = findKnownFix(error) ?? "";
+    assert(fix.includes(`a copy, such as ${copy}`), error);
+    match(fix, /another thread .* lock/);
+  }
+});
+
+Deno.test("in Go, a loop may change its own map, so only a mutex helps", () => {
+  match(
+    findKnownFix("fatal error: concurrent map iteration and map write") ?? "",
+    /^lock the same mutex/,
+  );
 });
 
 Deno.test("each blind spot has its kind, its bugs and a next step", () => {

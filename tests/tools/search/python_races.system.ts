@@ -102,21 +102,24 @@ for (const name of byForm(["sum_across_builtin.py"], RACY)) {
       if (name === "line_written_in_two_parts.py") {
         return match(stdout, /^ +> \d+ \| .*# race.*← Printed/m);
       }
-      const { threadSwitch, diagnosis } = JSON.parse(
-        project.read("store/latest/results.json"),
-      );
-      assert(lines.includes(threadSwitch?.place?.frames[0].line), stdout);
-      assertEquals(diagnosis.cause.kind, "thread-switch");
       assertEquals(
         runsIn(project.path("store/latest")).flatMap(auditClaims),
         [],
       );
+      const { threadSwitch, diagnosis } = JSON.parse(
+        project.read("store/latest/results.json"),
+      );
+      // The dead thread's error names the line, so this needs no experiments either.
       if (diagnosis.nodeError) {
         match(
           stdout,
-          /^Seed .* fails: a thread of n\d died of RuntimeError: .* changed size/,
+          /^Seed .* fails: a thread of n\d died of RuntimeError: .* changed size/m,
         );
+        assertStringIncludes(stdout, `${name}:${lines[0]})`);
+        return match(stdout, /^Fix: .* a copy.* lock /m);
       }
+      assert(lines.includes(threadSwitch?.place?.frames[0].line), stdout);
+      assertEquals(diagnosis.cause.kind, "thread-switch");
     },
   });
 

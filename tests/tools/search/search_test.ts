@@ -121,6 +121,29 @@ Deno.test("a failure is played again, shrunk, tested for a switch, and compared 
   ]);
 });
 
+Deno.test("a dead thread is reported at once if its error names the line and has a fix", async () => {
+  const stepsAfter = async (text: string, lines: number[]) => {
+    const stack = lines.map((line) => ({ file: "a.py", line }));
+    const threadError = {
+      node: "n0",
+      atMs: 0,
+      text,
+      stack,
+      endsThread: true,
+    } as const;
+    const engine = engineOf(
+      () => ({ ...FAILS, isShort: true, threadError }),
+      findsNoSwitch,
+    );
+    const { steps } = await search(engine);
+    return steps.filter((step) => step.includes("fails.")).length;
+  };
+  const known = "RuntimeError: dictionary changed size during iteration";
+  assertEquals(await stepsAfter(known, [7]), 0);
+  assert(await stepsAfter(known, []) > 0);
+  assert(await stepsAfter("KeyError: 1", [7]) > 0);
+});
+
 Deno.test("a failure isn't shrunk if the user has cut it, allows no time, or it doesn't repeat", async () => {
   const failing = engineOf(() => FAILS);
   assertEquals((await search(failing, { cut: {} })).lines, [

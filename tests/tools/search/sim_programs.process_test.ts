@@ -218,7 +218,7 @@ test("sim --bin: a crash beside a data race needs no experiments for its line", 
     racing((node) => () => {
       for (
         const line of [
-          "fatal error: concurrent map writes",
+          "panic: runtime error: index out of range",
           "",
           "goroutine 9 [running]:",
           "main.f()",

@@ -20,10 +20,10 @@ import {
 } from "../../../tools/runner/samples/messages.ts";
 import {
   addedArguments,
+  errorLines,
   evidenceLines,
   exitHints,
   failureText,
-  logLines,
   runQualifier,
 } from "../../../tools/runner/samples/words.ts";
 import { escapeInvisible } from "../../../util/characters.ts";
@@ -69,7 +69,7 @@ export function replyReservations(results: readonly Judged[]): Reservation[] {
 
 /** Returns the evidence of a failure, or the remarks on a pass. */
 export function describeSample(result: Judged, isVerbose: boolean): string[] {
-  const { number, doubt, uncompared, unanswered: [request], log } = result;
+  const { number, doubt, uncompared, unanswered: [request] } = result;
   const describeFailure = (heading: string, evidence: readonly string[]) => {
     const advice = doubt ? [adviseOnDoubt(doubt)] : [];
     return formatParagraph(number, `${heading}.`, [...evidence, ...advice]);
@@ -79,7 +79,7 @@ export function describeSample(result: Judged, isVerbose: boolean): string[] {
   }
   if (request && hasCrashed(result)) {
     const heading = `${describeRequest(request)} got no reply`;
-    return describeFailure(heading + runQualifier(result), logLines(log));
+    return describeFailure(heading + runQualifier(result), errorLines(result));
   }
   if (!isVerbose || uncompared.length === 0) return [];
   const messages = uncompared.map((line) => wholeLine(line));

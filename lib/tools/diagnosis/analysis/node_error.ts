@@ -1,7 +1,8 @@
 /** Finds the crash or uncaught error of a node. */
+import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
 import type { TraceEvent } from "../../../testing/trace/event.ts";
 import { shortenMiddle } from "../../../util/shorten.ts";
-import type { ThreadError } from "../../runner/log_errors.ts";
+import type { LoggedError, ThreadError } from "../../runner/log_errors.ts";
 import type { NodeCrash, NodeErrors, TestResult } from "../../runner/result.ts";
 
 /** An exception or a panic, as a verdict quotes it. */
@@ -51,14 +52,31 @@ export function findCrash(
 }
 
 /**
- * Returns the error that ended a thread in a failed run of a search. The verdict
+ * Returns the error that ended a thread in a failed run of a search, or in a node that then kept its callbacks. The verdict
  * leads with that error, because the failed checks may be only its effect.
  */
 export function findDeadThread(result: TestResult): ThreadError | undefined {
   const { threadError, isShort, outcome, rejections } = result;
-  const isFirstProblem = isShort && outcome === "invalid" &&
-    rejections.length === 0;
-  return isFirstProblem && threadError?.endsThread ? threadError : undefined;
+  const isFirstProblem = outcome === "invalid" && rejections.length === 0;
+  if (!threadError || !isFirstProblem) return undefined;
+  if (isShort && threadError.endsThread) return threadError;
+  return keepsCallbacksAfter(threadError, result) ? threadError : undefined;
+}
+
+/** Whether the first problem is that a node kept callbacks after its error, as it does if its reaper has died. */
+function keepsCallbacksAfter(
+  { node, atMs }: ThreadError,
+  { findings, history }: TestResult,
+): boolean {
+  const problem = findings.find(({ outcome }) => outcome === "fail");
+  if (problem?.kind !== "kept-callback") return false;
+  const [count] = lookUpOperations(history, problem.operations);
+  return count?.node === node && atMs < count.completedAt;
+}
+
+/** Whether an error's stack has a line of the user's code. */
+export function hasStack(error: LoggedError | undefined): boolean {
+  return error?.stack !== undefined && error.stack.length > 0;
 }
 
 /** Like {@linkcode findNodeError}, but ignores an exit that Gyre has caused. */

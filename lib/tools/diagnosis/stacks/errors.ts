@@ -6,12 +6,14 @@
  * A repeat is a second run of a failed test, in which Gyre records stacks.
  */
 import { formatSeconds } from "../../../testing/explain/phrases.ts";
+import { findKnownFix } from "../../languages/runtimes.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import {
   findCrash,
   findDeadThread,
   findExit,
+  hasStack,
   shortened,
 } from "../analysis/node_error.ts";
 import { findLoggedError } from "../analysis/problems.ts";
@@ -49,7 +51,9 @@ export const UNCAUGHT_ERROR: StackRule = {
   notes: ({ result }) => findDeadThread(result) ? [] : threadErrorNotes(result),
   cautions({ threadError: error }) {
     if (!error) return [];
-    return [{ ...errorNote(error, error.atMs), label: "Hint", rows: [] }];
+    const fix = findKnownFix(error.text);
+    const rows = fix ? [`Fix: ${fix}.`] : [];
+    return [{ ...errorNote(error, error.atMs), label: "Hint", rows }];
   },
   periods(result) {
     // The timeline shows only one error, and a crash matters more.
@@ -60,9 +64,13 @@ export const UNCAUGHT_ERROR: StackRule = {
     if (isElsewhere(run)) return [];
     return errorMarks(findUncaughtError(run), findCrash(run.result));
   },
-  // The error's stack explains the failure if its node is the one that didn't reply.
-  hasLines: ({ result: { threadError: error } }, { silent: silentNode }) =>
-    hasStack(error) && error?.node === silentNode,
+  // The error's stack explains the failure if the verdict leads with the error, or if its node is the one that didn't reply.
+  hasLines({ result }, { silent: silentNode }) {
+    const { threadError: error } = result;
+    const isCause = findDeadThread(result) !== undefined ||
+      error?.node === silentNode;
+    return hasStack(error) && isCause;
+  },
 };
 
 /** A node has caught and logged an error instead of replying. */
@@ -85,10 +93,6 @@ export const ERROR_ELSEWHERE: StackRule = {
   places: (run) =>
     isElsewhere(run) ? unblamed(errorMarks(findUncaughtError(run))) : [],
 };
-
-function hasStack(error: UntimedError | undefined): boolean {
-  return error?.stack !== undefined && error.stack.length > 0;
-}
 
 /**
  * Returns the run's uncaught error if its stack is known, or else the repeat's

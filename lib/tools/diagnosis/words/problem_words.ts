@@ -70,9 +70,10 @@ export function problemWords(result: TestResult): ProblemWords {
   const words = describeSymptoms(result);
   const dead = findDeadThread(result);
   if (dead === undefined) return words;
+  const unit = dead.endsThread ? "thread" : "thread or task";
   return {
     ...words,
-    headline: `a thread of ${dead.node} died of ${shortened(dead.text)}`,
+    headline: `a ${unit} of ${dead.node} died of ${shortened(dead.text)}`,
     details: [`The failed check: ${words.headline}.`, ...words.details],
   };
 }

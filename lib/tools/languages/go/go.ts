@@ -52,6 +52,12 @@ export const go: Runtime = {
     rounding: "Reply in Maelstrom's Go library rounds large numbers.",
     secondInit:
       `Maelstrom's Go library answers "init" by itself, so a handler for it must not reply.`,
+    // A loop may change its own map, so only another goroutine causes this error.
+    knownErrors: [{
+      error: /fatal error: concurrent map /,
+      fix:
+        "lock the same mutex around each use of that map, including the whole of a loop over it",
+    }],
   },
 };
 

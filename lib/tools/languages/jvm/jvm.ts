@@ -15,6 +15,7 @@ import {
 } from "../shared/stacks.ts";
 import { JAVA, probe } from "./probe.ts";
 import { projects } from "./project.ts";
+import { changedCollectionFix } from "../shared/changed_collection.ts";
 
 /** Captures a thread's state, such as "BLOCKED", in a dump of the stacks. */
 const STATE = /^\s+java\.lang\.Thread\.State: (\w+)/;
@@ -61,10 +62,14 @@ export const jvm: Runtime = {
     inThread: /^Exception in thread "/,
   },
   advice: {
-    fixFor: (crash) =>
-      /NoClassDefFoundError: .*ClassNotFoundException/.test(crash)
-        ? "that class is not on the class path. Build a jar with its dependencies, with Maven's shade plugin or Gradle's shadow plugin"
-        : undefined,
+    knownErrors: [{
+      error: /NoClassDefFoundError: .*ClassNotFoundException/,
+      fix:
+        "that class is not on the class path. Build a jar with its dependencies, with Maven's shade plugin or Gradle's shadow plugin",
+    }, {
+      error: /\bConcurrentModificationException\b/,
+      fix: changedCollectionFix("new ArrayList<>(map.keySet())"),
+    }],
   },
   stacks: {
     signal: "SIGQUIT",

@@ -27,6 +27,7 @@ import { interpreterOf } from "./environment.ts";
 import { importRootOf } from "./imports.ts";
 import { isLibrary } from "./libraries.ts";
 import { probe } from "./probe.ts";
+import { changedCollectionFix } from "../shared/changed_collection.ts";
 
 /** A frame of a traceback, or of `faulthandler`. */
 const FRAME = /^ *File "(.*)", line (\d+)(?:,? in (.*))?$/;
@@ -114,10 +115,17 @@ export const python: Runtime = {
     functionStart: /^(async )?def /,
   },
   advice: {
-    fixFor: (crash) =>
-      crash.includes("[WinError 10038]")
-        ? "on Windows, select() takes only sockets: read stdin in a thread, and pass on its lines through a queue.Queue"
-        : undefined,
+    knownErrors: [{
+      error: /\[WinError 10038\]/,
+      fix:
+        "on Windows, select() takes only sockets: read stdin in a thread, and pass on its lines through a queue.Queue",
+    }, {
+      error: /RuntimeError: (dictionary|OrderedDict) .* during iteration/,
+      fix: changedCollectionFix("list(d.items())"),
+    }, {
+      error: /RuntimeError: (Set|deque) .* during iteration/,
+      fix: changedCollectionFix("list(items)"),
+    }],
   },
 };
 

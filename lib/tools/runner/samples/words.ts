@@ -1,6 +1,7 @@
 /**
  * Describes the results of samples: fixed inputs with their expected outputs.
  */
+import { findKnownFix } from "../../languages/runtimes.ts";
 import { exitText } from "../../process/machine.ts";
 import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
 import { plural } from "../../../util/plural.ts";
@@ -55,8 +56,8 @@ function differenceText(result: FailedSample): string {
 
 /** Shows the difference, the end of stderr, and any cause. */
 export function evidenceLines(result: FailedSample): string[] {
-  const { difference, log, losesAtEnd } = result;
-  const lines = [...markedLines(difference), ...logLines(log)];
+  const { difference, losesAtEnd } = result;
+  const lines = [...markedLines(difference), ...errorLines(result)];
   if (losesAtEnd) {
     lines.push(
       "Cause: the program exits at the end of its input, before it has printed all replies. With stdin left open, no line was missing.",
@@ -65,6 +66,12 @@ export function evidenceLines(result: FailedSample): string[] {
   }
   if (difference.isOnlyMsgId) lines.push(...msgIdAdvice(result));
   return lines;
+}
+
+/** Shows the end of stderr, and the fix for the program's error if Gyre knows one. */
+export function errorLines({ log, error }: SampleResult): string[] {
+  const fix = findKnownFix(error);
+  return fix ? [...logLines(log), `Fix: ${fix}.`] : logLines(log);
 }
 
 /** Quotes the last lines of a program's stderr. */

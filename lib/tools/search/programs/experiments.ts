@@ -3,6 +3,10 @@
  * between threads. A variant chooses where threads wait, and a timing: a number
  * that selects other random latencies.
  */
+import {
+  findDeadThread,
+  hasStack,
+} from "../../diagnosis/analysis/node_error.ts";
 import type {
   ExperimentPlan,
   ExperimentRecord,
@@ -44,6 +48,9 @@ export interface Budget {
 }
 
 const VIRTUAL_TIME_BUDGET: Budget = { width: 6, maxMs: 120_000 };
+
+/** The real time for all experiments if a dead thread's error already names a line, in ms. */
+const DEAD_THREAD_MS = 5000;
 
 /** One experiment. */
 export interface Variant extends Omit<ExperimentPlan, "meanMs"> {
@@ -103,7 +110,8 @@ export class Experiments {
     { width, maxMs }: Budget = VIRTUAL_TIME_BUDGET,
   ) {
     this.width = width;
-    this.#maxMs = maxMs;
+    const hasErrorLine = hasStack(findDeadThread(failing.result));
+    this.#maxMs = hasErrorLine ? Math.min(maxMs, DEAD_THREAD_MS) : maxMs;
     this.bin = whole.bin;
     this.#whole = whole;
     this.#failing = failing;

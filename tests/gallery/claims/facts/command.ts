@@ -432,6 +432,16 @@ export const COMMAND = {
         "on Windows, select() takes only sockets: {advice}",
         (run) => allLogs(run).includes("WinError 10038"),
       ),
+      says(
+        "if the loop itself adds or removes items, loop over a copy, {advice}",
+        (run) =>
+          /during iteration|ConcurrentModification|Collection was modified/
+            .test(allLogs(run)),
+      ),
+      says(
+        "lock the same mutex around each use of that map, {advice}",
+        (run) => allLogs(run).includes("concurrent map"),
+      ),
     ],
   },
   "exit": {

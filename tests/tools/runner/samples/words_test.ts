@@ -108,6 +108,18 @@ Deno.test("the end of stderr is its last eight lines, shortened", () => {
   assertEquals([lines.length, lines[1], lines[8]?.length], [9, "  2", 202]);
 });
 
+Deno.test("a sample's evidence ends with the fix for its error, if Gyre knows one", () => {
+  const hasFix = (error: string) =>
+    evidenceLines(failureOf([withId(0)], [], { error })).at(-1)?.startsWith(
+      "Fix: if the loop",
+    );
+  assertEquals(
+    hasFix("RuntimeError: dictionary changed size during iteration"),
+    true,
+  );
+  assertEquals(hasFix("KeyError: 1"), false);
+});
+
 Deno.test("the first sample that passes but ends badly gets a hint", () => {
   const hints = (changes: Partial<SampleResult>) =>
     exitHints([

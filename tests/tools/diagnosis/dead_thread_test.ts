@@ -1,0 +1,67 @@
+/** The verdict on a node one of whose threads has died. */
+import { assertEquals } from "@std/assert";
+import { match } from "node:assert/strict";
+import type { Finding } from "../../../lib/testing/checkers/history.ts";
+import type { ThreadError } from "../../../lib/tools/runner/log_errors.ts";
+import { historyOf } from "../runner/records.ts";
+import { examined } from "./diagnosed.ts";
+import { finding, frame, resultOf } from "./scripted_result.ts";
+
+const CHANGED = "RuntimeError: dictionary changed size during iteration";
+const KEY_ERROR: ThreadError = {
+  node: "n0",
+  atMs: 2500,
+  text: "KeyError",
+  stack: [frame(7)],
+  endsThread: true,
+};
+
+/** Examines a test whose count at 10 s is wrong. */
+function wrongCountAfter(
+  threadError: ThreadError,
+  kind: Finding["kind"] & string = "kept-callback",
+) {
+  return examined(resultOf(undefined, {
+    history: historyOf({ f: "pending", invokedAt: 10_000 }),
+    findings: [finding({ check: "callbacks", kind, operations: [0] })],
+    threadError,
+  }));
+}
+
+Deno.test("dead thread: it leads the verdict on a node that then keeps its callbacks", () => {
+  const { problems, needsLines } = wrongCountAfter(KEY_ERROR);
+  assertEquals(problems.headline, "a thread of n0 died of KeyError");
+  assertEquals(needsLines, false);
+});
+
+Deno.test("dead thread: it is called a thread only if it certainly was one", () => {
+  const { endsThread: _, ...inTask } = KEY_ERROR;
+  match(wrongCountAfter(inTask).problems.headline, /^a thread or task of n0/);
+});
+
+Deno.test("dead thread: in a test, it explains no other problem, no earlier count, and no other node's", () => {
+  const runs = [
+    wrongCountAfter(KEY_ERROR, "wrong-value"),
+    wrongCountAfter({ ...KEY_ERROR, atMs: 11_000 }),
+    wrongCountAfter({ ...KEY_ERROR, node: "n1" }),
+  ];
+  for (const { problems } of runs) {
+    assertEquals(problems.headline.includes("died"), false);
+  }
+});
+
+Deno.test("dead thread: a failure has the fix for its error, if Gyre knows one", () => {
+  const fixesFor = (text: string) =>
+    wrongCountAfter({ ...KEY_ERROR, text }).notes
+      .filter(({ label }) => label === "Fix").map(({ kind }) => kind);
+  assertEquals([fixesFor(CHANGED), fixesFor("KeyError")], [
+    ["known-error"],
+    [],
+  ]);
+});
+
+Deno.test("dead thread: the hint of a pass has that fix, too", () => {
+  const threadError = { ...KEY_ERROR, text: CHANGED };
+  const [hint] = examined(resultOf(undefined, { threadError })).notes;
+  match(hint?.rows?.[0] ?? "", /^Fix: if the loop itself/);
+});
