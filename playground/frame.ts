@@ -250,6 +250,8 @@ export interface Frame {
   unanswered: readonly string[];
   /** The receivers that are neither nodes nor clients: services, and ids that don't exist. */
   services: readonly string[];
+  /** Those of `services` that don't exist. A recording doesn't have this field. */
+  unknownIds?: readonly string[];
   /** The latest number that a key-value service holds under its main key. */
   stored?: { store: string; key: string; value: number } | undefined;
   flying: readonly Flying[];

@@ -126,8 +126,11 @@ export function withoutInterventions(run: LinkedRun): LinkedRun {
  */
 export const TEXTBOOK = { isCalm: true, hasDisks: true } as const;
 
-/** The run of the first visit: five nodes that elect a leader and serve a client. The `__PURE__` marks let the bundler leave it out of the worker. */
-export const OPENING: LinkedRun = /* @__PURE__ */ Object.assign(
+/**
+ * The Raft demo: five nodes that elect a leader and serve a client. The
+ * `__PURE__` marks let the bundler leave it out of the worker.
+ */
+export const RAFT_DEMO: LinkedRun = /* @__PURE__ */ Object.assign(
   /* @__PURE__ */ createRun("lin-kv", {
     seed: 1,
     clients: 1,

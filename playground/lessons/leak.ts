@@ -16,6 +16,9 @@ export function setUp(node: Node, { show }) {
   node.after(30_000, stop);
 ${HANDLERS}`;
 
+/** A node that reaps after 1.5 s never has more requests than this. */
+const MOST_PENDING_WITH_REAPER = 11;
+
 // The lesson is done once n0 has more than MANY_PENDING requests while the
 // other nodes have fewer than FEW_PENDING, so that the contrast is obvious.
 const MANY_PENDING = 40;
@@ -44,6 +47,7 @@ export const leak: Lesson = {
     others.every(({ pending }) => pending < FEW_PENDING),
   mistake({ nodes: [leaky] }) {
     if (leaky === undefined) return undefined;
+    if (leaky.pending <= MOST_PENDING_WITH_REAPER) return undefined;
     return {
       nodes: [leaky.id],
       text:

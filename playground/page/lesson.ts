@@ -57,24 +57,30 @@ function markLessonDone(id: string): void {
   store("lessons", [...lessonsDone.value]);
 }
 
-/** The mistake that the run of a lesson shows, once the lesson is done or closed. */
-export const mistake = computed((): Mistake | undefined => {
-  const current = lessonWithMistake();
-  if (current === undefined || textFrame.value === undefined) return undefined;
-  return current.mistake?.(textFrame.value);
+/**
+ * The mistake in the current frame of a lesson's run. A closed lesson only
+ * applies while its own code runs.
+ */
+const mistakeInFrame = computed((): Mistake | undefined => {
+  if (textFrame.value === undefined) return undefined;
+  // `ownLesson` is the lesson that the run came from.
+  const own = ownLesson.value;
+  const runsOwnCode = own?.run.source === recipe.value.source;
+  const applicable = lesson.value ?? (runsOwnCode ? own : undefined);
+  return applicable?.mistake?.(textFrame.value);
 });
 
+/** Whether the run shows a lesson's mistake, even if the page may not name it yet. */
+export const hasMistake = computed(() => mistakeInFrame.value !== undefined);
+
 /**
- * Returns the lesson whose mistake may be shown. An open lesson must not give
- * its answer away before it is done. A closed lesson only applies while its own
- * code runs.
+ * The mistake that the page may name. An open lesson must not give its answer
+ * away before it is done.
  */
-function lessonWithMistake(): Lesson | undefined {
-  if (lesson.value) return isDone.value ? lesson.value : undefined;
-  // `ownLesson` is the lesson that the run came from.
-  const closed = ownLesson.value;
-  return closed?.run.source === recipe.value.source ? closed : undefined;
-}
+export const mistake = computed((): Mistake | undefined => {
+  const isSecret = lesson.value !== undefined && !isDone.value;
+  return isSecret ? undefined : mistakeInFrame.value;
+});
 
 /** The nodes whose text shows a mistake. */
 export const warnings = computed((): readonly NodeView[] => {

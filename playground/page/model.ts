@@ -12,7 +12,7 @@ import type { Broken, Frame } from "../frame.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import type { Linked } from "../linked.ts";
 import type { MessageDetails, Panels } from "../panels.ts";
-import { OPENING } from "../runs.ts";
+import { RAFT_DEMO } from "../runs.ts";
 
 /** The node, message or link that the user has selected. */
 export type Selected =
@@ -49,12 +49,12 @@ export type PanelTab =
 export const SPEEDS = [0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10, Infinity];
 
 /** The run, without its interventions. */
-export const recipe = signal<LinkedRun>(OPENING);
+export const recipe = signal<LinkedRun>(RAFT_DEMO);
 /**
  * The run as the user set it up. It differs from `recipe` once the run has been
  * extended past its end.
  */
-export const settings = signal<LinkedRun>(OPENING);
+export const settings = signal<LinkedRun>(RAFT_DEMO);
 export const interventions = signal<readonly Intervention[]>([]);
 /**
  * Earlier versions of `interventions`, one for each change that can be undone.

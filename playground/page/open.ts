@@ -1,6 +1,6 @@
 /**
  * Starts the page with the run in its address or, if there is none, with the
- * default run.
+ * start page.
  */
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { errorMessage } from "../../lib/util/describe_error.ts";
@@ -8,7 +8,7 @@ import type { Broken } from "../frame.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import { LESSONS } from "../lessons/mod.ts";
 import { findLessonOfRun, lessonAppliesTo } from "../lessons/of_run.ts";
-import { activeUntil, OPENING, withoutInterventions } from "../runs.ts";
+import { activeUntil, withoutInterventions } from "../runs.ts";
 import { showCause, showEvidence } from "./causes.ts";
 import { isStored, openSource, ranId } from "./files.ts";
 import { showLesson } from "./lesson.ts";
@@ -23,6 +23,7 @@ import {
   violations,
 } from "./model.ts";
 import { begin, goToFirstViolation, seek } from "./run.ts";
+import { beginStartPage } from "./start_page.ts";
 import { reducesMotion } from "./device.ts";
 import {
   readViewBeforeReload,
@@ -57,18 +58,17 @@ export async function openPage(): Promise<void> {
   try {
     link = await readAddress();
   } catch (error) {
-    await openDefaultRun(view);
+    await openStartPage(view);
     const text = `${errorMessage(error)}. This is another run.`;
     notice.value = { tone: "bad", text };
     return;
   }
-  await (link ? openLink(link, view) : openDefaultRun(view));
+  await (link ? openLink(link, view) : openStartPage(view));
 }
 
-async function openDefaultRun(view: View | undefined): Promise<void> {
+async function openStartPage(view: View | undefined): Promise<void> {
   restoreAndTrackView(view);
-  await begin(OPENING);
-  playing.value = !reducesMotion();
+  await beginStartPage();
 }
 
 /**

@@ -10,6 +10,7 @@ import { beginLesson, lessonsDone } from "../page/lesson.ts";
 import { ownLesson } from "../page/links.ts";
 import { playing } from "../page/model.ts";
 import { togglePlay } from "../page/run.ts";
+import { isStartPage } from "../page/start_page.ts";
 
 /** A button that looks like a link, for use inside a sentence. */
 export function InlineButton(
@@ -27,11 +28,12 @@ export function Play(): VNode | null {
 
 /**
  * The lesson to suggest: the current run's lesson if the user hasn't completed
- * it, and otherwise the first uncompleted lesson.
+ * it, and otherwise the first uncompleted lesson. The start page doesn't count
+ * as a lesson's run, so that a new visitor begins with the first lesson.
  */
 export const nextLesson = computed((): Lesson | undefined => {
   const isUncompleted = ({ id }: Lesson) => !lessonsDone.value.has(id);
-  const own = ownLesson.value;
+  const own = isStartPage.value ? undefined : ownLesson.value;
   return own !== undefined && isUncompleted(own)
     ? own
     : LESSONS.find(isUncompleted);

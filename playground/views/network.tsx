@@ -171,6 +171,7 @@ function Box({ id, place }: { id: string; place: Point }): VNode {
       style={{ left: `${place.x}px`, top: `${place.y}px` }}
     >
       {isOnlyClient ? `client ${id}` : name}
+      {shown?.unknownIds?.includes(id) && <small>(doesn’t exist)</small>}
       {shown?.stored?.store === id && (
         <small>
           {shown.stored.key} = <b>{shown.stored.value}</b>

@@ -20,9 +20,10 @@ import {
   tab,
   textFrame,
 } from "../page/model.ts";
-import { type Opening, opening } from "../page/opening.ts";
+import { type RaftSituation, raftSituation } from "../page/raft_demo.ts";
 import { hasTouchPointer } from "../page/device.ts";
 import { runToEnd } from "../page/run.ts";
+import { beginRaftDemo, isStartPage } from "../page/start_page.ts";
 import { describeChange, describeMoment } from "./change_text.ts";
 import { InlineButton, NextLesson, nextLesson } from "./inline_buttons.tsx";
 import { faultKinds } from "./faults.ts";
@@ -40,7 +41,7 @@ const HUB_REPLACED_MS = 12_000;
 
 /** Shows the most relevant hint, or the commentary on a Raft run. */
 export function Prompt(): VNode {
-  const situation = opening.value;
+  const situation = raftSituation.value;
   const targetMs = soughtMs.value;
   if (busy.value && targetMs !== undefined) {
     return <p class="soft">Going to {formatMs(targetMs)}…</p>;
@@ -56,6 +57,9 @@ export function Prompt(): VNode {
         Until then, the picture shows other code.
       </p>
     );
+  }
+  if (isStartPage.value && interventions.value.length === 0) {
+    return <ReaperIntroduction />;
   }
   if (isHubUnreachable()) {
     return (
@@ -81,9 +85,23 @@ function showsIdleCode(): boolean {
     file.value.lesson === undefined;
 }
 
+/** Explains the start page's picture, and offers the next steps. */
+function ReaperIntroduction(): VNode {
+  return (
+    <p>
+      Three nodes ask a server that doesn’t exist. n1 and n2 reap their
+      callbacks after 1.5 s, while n0 leaks them. <NextLesson />
+      {nextLesson.value && " · "}
+      <InlineButton onClick={beginRaftDemo}>
+        Watch Raft elect a leader
+      </InlineButton>
+    </p>
+  );
+}
+
 /** The commentary on a Raft run, followed by the user's next change. */
 function Commentary(
-  { situation, frame }: { situation: Opening; frame: Frame },
+  { situation, frame }: { situation: RaftSituation; frame: Frame },
 ): VNode {
   const [next] = comingChanges();
   // The invitation to crash the leader mentions coming changes itself.

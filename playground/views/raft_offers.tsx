@@ -23,7 +23,7 @@ import {
   tab,
   textFrame,
 } from "../page/model.ts";
-import { closedFor, firstLeader } from "../page/opening.ts";
+import { closedFor, firstLeader } from "../page/raft_demo.ts";
 import { seek, togglePlay } from "../page/run.ts";
 import { InlineButton, NextLesson, nextLesson } from "./inline_buttons.tsx";
 import { newValue } from "./requests.ts";

@@ -9,7 +9,7 @@ import type { Frame, NodeView } from "../frame.ts";
 import { changeInterventions } from "../page/intervene.ts";
 import { type Stuck, votesNeeded } from "../page/voters.ts";
 import { changesUntil, interventions, playing, recipe } from "../page/model.ts";
-import { firstLeader, type Opening } from "../page/opening.ts";
+import { firstLeader, type RaftSituation } from "../page/raft_demo.ts";
 import { InlineButton, Play } from "./inline_buttons.tsx";
 import {
   AfterElection,
@@ -32,7 +32,7 @@ import {
 
 /** Shows the commentary for the cluster's current situation. */
 export function RaftStory(
-  { situation, frame }: { situation: Opening; frame: Frame },
+  { situation, frame }: { situation: RaftSituation; frame: Frame },
 ): VNode {
   const starting = frame.nodes.find(({ state }) => state === "starting");
   const isBeginning = situation.step === "start" || situation.step === "crash";
@@ -108,7 +108,7 @@ function Obstacle({ stuck, frame }: { stuck: Stuck; frame: Frame }): VNode {
   }
 }
 
-/** Introduces the cluster to a first visitor. */
+/** Introduces the cluster of the Raft demo. */
 function Introduction(
   { leader, frame }: { leader: string; frame: Frame },
 ): VNode {

@@ -6,10 +6,12 @@ import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { Frame } from "../frame.ts";
 import { type Loss, votesNeeded } from "../page/voters.ts";
 import { changesUntil, panels } from "../page/model.ts";
-import type { Opening } from "../page/opening.ts";
+import type { RaftSituation } from "../page/raft_demo.ts";
 
 /** One state of the commentary on a Raft run, such as `Step<"election">`. */
-export type Step<Name extends Opening["step"]> = Opening & { step: Name };
+export type Step<Name extends RaftSituation["step"]> = RaftSituation & {
+  step: Name;
+};
 
 /** The time within which nodes that are back have usually caught up, in ms. */
 const CATCH_UP_MS = 2000;

@@ -5,7 +5,7 @@ import type { VNode } from "preact";
 import { plural } from "../../lib/util/plural.ts";
 import type { Frame, Verdict } from "../frame.ts";
 import { countVoters, votesNeeded } from "../page/voters.ts";
-import { mistake } from "../page/lesson.ts";
+import { hasMistake, mistake } from "../page/lesson.ts";
 import { formatMs } from "../page/format_ms.ts";
 import { codeError, panels, recipe, violations } from "../page/model.ts";
 import { isReplicated } from "../runs.ts";
@@ -13,6 +13,10 @@ import { TraceHash } from "./trace_hash.tsx";
 
 /** The maximum number of warnings in the sentence. */
 const MAX_WARNINGS = 3;
+
+/** Stands for the mistake of a lesson whose answer the user has yet to find. */
+const UNNAMED_MISTAKE =
+  "Something is going wrong. The lesson shows what it is.";
 
 /** The result in one sentence. */
 interface Summary {
@@ -96,6 +100,10 @@ function summarize(frame: Frame, verdicts: readonly Verdict[]): Summary {
     };
   }
   const warning = describeWarnings(frame);
+  // A lesson's mistake is never shown as a pass, even if the checks allow it.
+  if (hasMistake.value) {
+    return { kind: "warning", text: warning || UNNAMED_MISTAKE };
+  }
   if (frame.ended) {
     const text = warning
       ? `All checks passed. ${warning}.`

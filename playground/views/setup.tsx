@@ -16,11 +16,12 @@ import { showLesson } from "../page/lesson.ts";
 import { addHistoryEntry, ownLesson } from "../page/links.ts";
 import { drawer, settings, tab } from "../page/model.ts";
 import { begin, togglePlay } from "../page/run.ts";
+import { isStartPage } from "../page/start_page.ts";
 import {
   baseWorkload,
   createRun,
   isReplicated,
-  OPENING,
+  RAFT_DEMO,
   TEXTBOOK,
   WORKLOADS,
   workloadTitle,
@@ -40,8 +41,10 @@ const SEED_LIMIT = 1e6;
  * starts a run.
  */
 export function SetupDrawer(): VNode {
-  const workload = useSignal(settings.value.workload);
-  const options = useSignal<LinkedOptions>(settings.value.options);
+  // The start page's run has no clients, so a run with its options would be idle.
+  const offered = isStartPage.value ? RAFT_DEMO : settings.value;
+  const workload = useSignal(offered.workload);
+  const options = useSignal<LinkedOptions>(offered.options);
   // A lesson's run has a source too, but that is not one of the user's files.
   const runsUserFile = settings.value.source !== undefined &&
     ownLesson.value === undefined;
@@ -54,9 +57,9 @@ export function SetupDrawer(): VNode {
     options.value = { ...options.value, ...changes };
   const chooseWorkload = (name: string) => {
     workload.value = name;
-    // The run that a first visit opens has only one client, which doesn't suit
-    // other workloads. Its options are replaced unless the user has edited them.
-    if (options.value === OPENING.options) {
+    // The Raft demo has only one client, which doesn't suit other workloads. Its
+    // options are replaced unless the user has edited them.
+    if (options.value === RAFT_DEMO.options) {
       options.value = createRun(name).options;
     }
   };

@@ -52,6 +52,9 @@ export function createFrame(snapshot: Snapshot, context: FrameContext): Frame {
     waitingClients: listWaitingClients(snapshot),
     unanswered: listUnansweredClients(snapshot, context.clients),
     services: context.services,
+    unknownIds: context.services.filter((id) =>
+      !snapshot.services.includes(id)
+    ),
     stored: context.stored,
     flying: snapshot.messages.map((message) => toFlying(message, snapshot)),
     lost: context.lost,

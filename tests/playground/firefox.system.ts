@@ -9,7 +9,7 @@ import { assertSameHash, openPlayground } from "./playground.ts";
 
 Deno.test({
   name:
-    "in Firefox, too: the opening, a lesson, the user's own node, and a link with the same hash",
+    "in Firefox, too: the Raft demo, a lesson, the user's own node, and a link with the same hash",
   ignore: !hasFirefox(),
   sanitizeOps: false,
   sanitizeResources: false,

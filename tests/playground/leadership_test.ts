@@ -7,14 +7,14 @@ import type {
 import type { Flying } from "../../playground/frame.ts";
 import { findLeadership } from "../../playground/page/leadership.ts";
 import type { NodeLog } from "../../playground/panels.ts";
-import { OPENING } from "../../playground/runs.ts";
+import { RAFT_DEMO } from "../../playground/runs.ts";
 import { SimulatedSession } from "../../playground/worker/session.ts";
 
 /** Makes a change every 2 s from 800 ms, and goes to some time after the last one. */
 async function changed(
   ms: number,
   actions: InterventionAction[],
-  run = OPENING,
+  run = RAFT_DEMO,
 ) {
   const interventions = actions.map((one, i): Intervention => ({
     atMs: 800 + 2000 * i,
@@ -35,7 +35,7 @@ async function after(ms: number, ...actions: InterventionAction[]) {
 }
 
 const NODES = ["n0", "n1", "n2", "n3", "n4"];
-const PAPER = { ...OPENING, hasPlainElections: true };
+const PAPER = { ...RAFT_DEMO, hasPlainElections: true };
 const CRASH = { kind: "crash", node: "n0" } as const;
 const CONNECT = { kind: "partition", groups: [NODES] } as const;
 const cutOff = (node: string): InterventionAction => ({

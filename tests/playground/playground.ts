@@ -5,17 +5,22 @@ import type { Browser, Locator, Page } from "npm:playwright-core@1.64.1";
 import { isFirefox } from "../support/browser.ts";
 import {
   decodeLink,
+  encodeLink,
   type LinkedRun,
   Simulation,
 } from "../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
+import { RAFT_DEMO } from "../../playground/runs.ts";
 
 /** The time limit for anything that a page does. Several pages share the processor. */
 export const TIMEOUT_MS = 60_000;
 
+/** A link to the Raft demo's first step. Most tests use that run, because it has all kinds of things. */
+const RAFT_DEMO_HASH = `#${await encodeLink(RAFT_DEMO)}@0..0.1..0..0..0`;
+
 /** Options of a new page. */
 export interface Look {
-  /** The fragment of a link, with the #. */
+  /** The fragment of a link, with the #. By default, the Raft demo opens, paused. */
   hash?: string;
   width?: number;
   height?: number;
@@ -257,7 +262,7 @@ export class Playground {
 export async function openPlayground(
   browser: Browser,
   file: URL,
-  { hash = "", width = 1280, height = 800, ...look }: Look = {},
+  { hash = RAFT_DEMO_HASH, width = 1280, height = 800, ...look }: Look = {},
 ): Promise<Playground> {
   const context = await browser.newContext({
     viewport: { width, height },

@@ -30,7 +30,7 @@ import { splitBrain } from "../../playground/lessons/split_brain.ts";
 import {
   baseWorkload,
   createRun,
-  OPENING,
+  RAFT_DEMO,
   REPLICATED,
   WORKLOADS,
 } from "../../playground/runs.ts";
@@ -528,7 +528,7 @@ Deno.test("new runs of the library's nodes are calm: one leader, and no request 
   const highest = async (isCalm: boolean) => {
     let term = 0;
     for (let seed = 1; seed <= 8; seed++) {
-      const options = { ...OPENING.options, seed };
+      const options = { ...RAFT_DEMO.options, seed };
       const run = { workload: "lin-kv", options, isCalm };
       const simulation = new Simulation(toSimulationOptions(run));
       await simulation.runUntil({ atMs: 3000 });
@@ -564,7 +564,7 @@ Deno.test("new runs of the library's nodes are calm: one leader, and no request 
 
 Deno.test("logs: a request that was sent again to the next leader is marked", async () => {
   const session = new SimulatedSession(() => {});
-  await session.load(OPENING, { atMs: 470 }, undefined);
+  await session.load(RAFT_DEMO, { atMs: 470 }, undefined);
   const again = async () => {
     const { logs } = await session.panels({ logs: true });
     return logs!.flatMap(({ node, entries }) =>
@@ -586,7 +586,11 @@ Deno.test("logs: a request that was sent again to the next leader is marked", as
 
 Deno.test("without a disk, a restarted replica is “joining” in the picture and in its log, until it follows the leader", async () => {
   const session = new SimulatedSession(() => {});
-  await session.load({ ...OPENING, hasDisks: false }, { atMs: 500 }, undefined);
+  await session.load(
+    { ...RAFT_DEMO, hasDisks: false },
+    { atMs: 500 },
+    undefined,
+  );
   await session.intervene({ kind: "crash", node: "n0" });
   await session.seek({ atMs: 700 });
   await session.intervene({ kind: "restart", node: "n0" });
@@ -763,7 +767,7 @@ Deno.test("link: decodeLink ignores the time and speed at its end", async () => 
 Deno.test("frame: a follower shows the time until it starts an election, and a leader none", async () => {
   const session = new SimulatedSession(() => {});
   const { nodes, nowMs } = await session.load(
-    OPENING,
+    RAFT_DEMO,
     { atMs: 500 },
     undefined,
   );
@@ -779,7 +783,7 @@ Deno.test("frame: a follower shows the time until it starts an election, and a l
 
 Deno.test("without a message, the time until a node starts an election doesn't change", async () => {
   const session = new SimulatedSession(() => {});
-  await session.load(OPENING, { atMs: 1542 }, undefined);
+  await session.load(RAFT_DEMO, { atMs: 1542 }, undefined);
   await session.intervene({ kind: "crash", node: "n0" });
   await session.seek({ atMs: 1700 }); // its last messages have arrived
   const ends = new Map<string, Set<number>>();
@@ -799,7 +803,7 @@ Deno.test("without a message, the time until a node starts an election doesn't c
 
 Deno.test("a node first asks whether it would get votes, then for votes, and has the same role in the table of logs", async () => {
   const session = new SimulatedSession(() => {});
-  await session.load(OPENING, { atMs: 1000 }, undefined);
+  await session.load(RAFT_DEMO, { atMs: 1000 }, undefined);
   let { frame } = await session.intervene({ kind: "crash", node: "n0" });
   const seen = new Set<string>();
   const isLeader = ({ role, term }: NodeView) =>
@@ -837,10 +841,10 @@ Deno.test("a longer run has the same past, also with random faults", async () =>
 });
 
 Deno.test("one step back uses a recorded state, which is the same as the simulated one", async () => {
-  const fresh = new Simulation(toSimulationOptions(OPENING));
+  const fresh = new Simulation(toSimulationOptions(RAFT_DEMO));
   await fresh.runUntil({ step: 299 });
   const output = new OwnConsole();
-  const run = new ShownRun(toSimulationOptions(OPENING), output, () => {});
+  const run = new ShownRun(toSimulationOptions(RAFT_DEMO), output, () => {});
   await run.goTo({ step: 300 });
   await run.goTo({ step: 299 });
   assert(run.isPast); // the simulation is still at step 300
@@ -899,7 +903,7 @@ Deno.test("links: one line per pair of nodes, and none between groups that are a
 
 Deno.test("the search for a violation in an opened run leaves a time that the user has chosen", async () => {
   const session = new SimulatedSession(() => {});
-  await session.load(OPENING, { step: 0 }, undefined);
+  await session.load(RAFT_DEMO, { step: 0 }, undefined);
   assertEquals((await session.survey(1)).nowMs, 0);
   await session.seek({ atMs: 1500 });
   assertEquals((await session.survey(1)).nowMs, 1500);
@@ -908,7 +912,7 @@ Deno.test("the search for a violation in an opened run leaves a time that the us
 Deno.test("a delayed message goes on from where it was, also if it is delayed again", async () => {
   const session = new SimulatedSession(() => {});
   let { flying, nowMs } = await session.load(
-    OPENING,
+    RAFT_DEMO,
     { atMs: 500 },
     undefined,
   );
@@ -947,7 +951,7 @@ Deno.test("a delayed message goes on from where it was, also if it is delayed ag
 
 Deno.test("each single step says what happened, in both directions", async () => {
   const session = new SimulatedSession(() => {});
-  await session.load(OPENING, { step: 0 }, undefined);
+  await session.load(RAFT_DEMO, { step: 0 }, undefined);
   const said: (string | undefined)[] = [];
   const steps: number[] = [];
   for (let i = 0; i < 130; i++) {
@@ -1027,9 +1031,9 @@ Deno.test("groups: keep the order of the last partition, and so their names, fro
   const at = (atMs: number, groups: string[][]) =>
     ({ kind: "partition", atMs, groups }) as const;
   const interventions = [at(800, groups), at(2000, [groups.flat()])];
-  const options = { ...OPENING.options, interventions };
+  const options = { ...RAFT_DEMO.options, interventions };
   const session = new SimulatedSession(() => {});
-  const run = { ...OPENING, options };
+  const run = { ...RAFT_DEMO, options };
   const frame = await session.load(run, { atMs: 900 }, undefined);
   assertEquals(partitionOf(frame), groups);
   assertEquals(partitionOf(await session.seek({ atMs: 700 })), []);
@@ -1076,7 +1080,7 @@ Deno.test("lessons: two leaders are not the answer if n0 has also crashed", () =
 
 Deno.test("a client that gives up is marked until its next request, and the step says so", async () => {
   const session = new SimulatedSession(() => {});
-  await session.load(OPENING, { atMs: 700 }, undefined);
+  await session.load(RAFT_DEMO, { atMs: 700 }, undefined);
   await session.intervene({ kind: "partition", groups: [["n0"]] });
   const ask = { kind: "ask", client: "c2", node: "n0" } as const;
   const operation = { f: "write", key: 7, value: 77 };
@@ -1100,7 +1104,7 @@ Deno.test("a client that gives up is marked until its next request, and the step
 Deno.test("a dropped message is in the frames of its moment, also after going there, and the step names it", async () => {
   const session = new SimulatedSession(() => {});
   const { flying, nowMs } = await session.load(
-    OPENING,
+    RAFT_DEMO,
     { atMs: 800 },
     undefined,
   );
@@ -1139,7 +1143,7 @@ Deno.test("only clients in the picture are marked as giving up, not those that p
 
 Deno.test("after a step back, a later change is still to come", async () => {
   const session = new SimulatedSession(() => {});
-  const { step } = await session.load(OPENING, { atMs: 800 }, undefined);
+  const { step } = await session.load(RAFT_DEMO, { atMs: 800 }, undefined);
   await session.intervene({ kind: "crash", node: "n0" });
   await session.seek({ step: step - 1 });
   const { interventions } = await session.panels({});

@@ -42,8 +42,14 @@ export async function photographReaper(
   const playground = await openPlayground(browser, file, WINDOW);
   const { page } = playground;
   await playground.openLesson(leak.title);
+  // The overview names the leak only once the lesson is done.
+  await page.locator(".guess button").nth(leak.question.right).click();
+  await playground.playUntil(page.locator(".answer"), "1");
+  await page.reload(); // removes the fading rings of the last timeouts
+  await playground.ready();
   await playground.goTo(MOMENT_MS);
   await page.getByText("Waiting requests: 26 at n0").waitFor();
+  await page.locator(".result.warning").getByText("n0 keeps 26").waitFor();
 
   const network = await measure(page.locator(".stage"));
   const overview = await measure(page.locator(".panel"));

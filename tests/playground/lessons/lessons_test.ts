@@ -218,6 +218,14 @@ Deno.test("lessons: the leak shows once n0 has over 40 requests, and the others 
   });
 });
 
+Deno.test("lessons: n0 doesn't leak while it has no more requests than a node that reaps", () => {
+  const leaksWith = (pending: number) =>
+    lesson("leak").mistake!(
+      sampleFrame({ nodes: sampleNodes({ pending }) }),
+    ) !== undefined;
+  assertEquals([0, 11, 12].map(leaksWith), [false, false, true]);
+});
+
 Deno.test("lessons: an update is lost if two nodes have added more than 0 to the same number", () => {
   const nodes = showing("12 + 10 = 22", "3 + 1 = 4", "12 + 2 = 14");
   assertEquals(lesson("lost-updates").mistake!(sampleFrame({ nodes })), {

@@ -8,15 +8,15 @@ import {
   createRun,
   earliestEndMs,
   isReplicated,
-  OPENING,
   ownRun,
+  RAFT_DEMO,
   workloadTitle,
 } from "../../../playground/runs.ts";
 import { sampleFrame } from "../sample_frames.ts";
 
-Deno.test("runs: the first one has the options that released links expect", () => {
+Deno.test("runs: the Raft demo has the options that released links expect", () => {
   assertEquals(
-    JSON.stringify(OPENING),
+    JSON.stringify(RAFT_DEMO),
     '{"workload":"lin-kv","options":{"seed":1,"nodes":5,"operations":200,"durationMs":40000,"recoveryMs":8000,"clientTimeoutMs":1500,"quietMs":4000,"network":{"latency":{"distribution":"uniform","meanMs":30},"clientLatency":{"distribution":"constant","meanMs":15}},"nodeOptions":{"rpcTimeoutMs":2000},"clients":1},"isCalm":true,"hasDisks":true}',
   );
 });
@@ -45,7 +45,9 @@ Deno.test("runs: the first six workloads are challenges, and variants share a ba
     "g-set",
   ]);
   assertEquals(
-    [OPENING, { ...OPENING, source: "" }, createRun("kafka")].map(isReplicated),
+    [RAFT_DEMO, { ...RAFT_DEMO, source: "" }, createRun("kafka")].map(
+      isReplicated,
+    ),
     [true, false, false],
   );
 });

@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { encodeLink } from "../../../lib/testing/sim/mod.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
-import { createRun, OPENING } from "../../../playground/runs.ts";
+import { createRun, RAFT_DEMO } from "../../../playground/runs.ts";
 import { browser, file, inPage } from "../in_page.ts";
 import { openPlayground, type Playground } from "../playground.ts";
 
@@ -1084,11 +1084,11 @@ inPage(
   async (playground) => {
     const { page } = playground;
     const options = {
-      ...OPENING.options,
+      ...RAFT_DEMO.options,
       operations: 20_000,
       durationMs: 600_000,
     };
-    const link = await encodeLink({ ...OPENING, options });
+    const link = await encodeLink({ ...RAFT_DEMO, options });
     await page.evaluate(`location.hash = "${link}@599000"`);
     await page.getByText("Going to 599.00 s…").waitFor();
     await playground.openEditor();

@@ -6,7 +6,7 @@ import {
   type Point,
   towards,
 } from "../../../playground/views/geometry.ts";
-import { OPENING } from "../../../playground/runs.ts";
+import { RAFT_DEMO } from "../../../playground/runs.ts";
 import { SimulatedSession } from "../../../playground/worker/session.ts";
 import { inPage } from "../in_page.ts";
 import { assertSameHash, type Playground } from "../playground.ts";
@@ -349,7 +349,7 @@ inPage(
     const { width } = (await playground.node("n0").boundingBox())!;
     const away = (a: Point, b: Point) => Math.hypot(a.x - b.x, a.y - b.y);
     let tried = 0;
-    let { nowMs } = await session.load(OPENING, { atMs: 500 }, undefined);
+    let { nowMs } = await session.load(RAFT_DEMO, { atMs: 500 }, undefined);
     for (; tried < 3; nowMs += 7) {
       const { flying } = await session.seek({ atMs: Math.round(nowMs) });
       const shown = flying.flatMap((message) => {
@@ -472,9 +472,9 @@ inPage(
   },
   {
     hash: `#${await encodeLink({
-      ...OPENING,
+      ...RAFT_DEMO,
       options: {
-        ...OPENING.options,
+        ...RAFT_DEMO.options,
         interventions: [
           { kind: "pause", node: "n1", atMs: 500 },
           { kind: "pause", node: "n2", atMs: 1000 },

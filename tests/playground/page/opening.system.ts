@@ -73,20 +73,22 @@ inPage(
   "opened from a file it plays by itself, and asks nobody for anything",
   async (playground) => {
     const { page } = playground;
-    await playground.button("Crash the leader.").waitFor();
+    await page.getByText("n0 leaks them").waitFor();
     await playground.button("Pause").waitFor();
     const clock = page.locator(".clock");
     await clock.filter({ hasText: /step [1-9]\d/ }).waitFor();
     assertEquals(await page.getByText("It needs JavaScript").count(), 0);
   },
-  { reducedMotion: "no-preference" },
+  { hash: "", reducedMotion: "no-preference" },
 );
 
 inPage("with reduced motion, nothing moves before Play", async (playground) => {
   await playground.button("Play").waitFor();
+  await playground.button("Watch Raft elect a leader").click();
   await playground.page.getByText("Five nodes elect a leader.").waitFor();
+  await playground.button("Play").waitFor();
   assertEquals(await playground.event(), 0);
-});
+}, { hash: "" });
 
 inAnyPage(
   "where its script can't begin, the page says what it needs",

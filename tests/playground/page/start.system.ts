@@ -1,8 +1,8 @@
-/** The first impression: the size, what fits where, and the first exercise. */
+/** The first impression: the size, what fits where, the start page and the Raft demo. */
 import { assert, assertEquals } from "@std/assert";
 import { encodeLink } from "../../../lib/testing/sim/mod.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
-import { OPENING } from "../../../playground/runs.ts";
+import { RAFT_DEMO } from "../../../playground/runs.ts";
 import { built, inPage } from "../in_page.ts";
 import type { Playground } from "../playground.ts";
 
@@ -26,9 +26,13 @@ async function assertInside(
 }
 
 inPage(
-  "five nodes elect a leader and serve a client; the leader crashes, and another one is elected",
+  "the page opens on the reaper; then five nodes elect a leader, which crashes, and another one is elected",
   async (playground) => {
     const { page } = playground;
+    await page.locator(".result.warning").getByText("n0 keeps").waitFor();
+    await page.locator(".service").getByText("doesn’t exist").waitFor();
+    await playground.button("Watch Raft elect a leader").click();
+    await page.getByText("Five nodes elect a leader.").waitFor();
     await playground.button("Play").click();
     await page.getByLabel("Speed").selectOption("0.5");
     await playground.button(/^n0, up, leader · term 1/).waitFor();
@@ -41,10 +45,11 @@ inPage(
     await playground.button("take the first lesson").click();
     await page.getByRole("heading", { name: LESSONS[0]!.title }).waitFor();
   },
+  { hash: "" },
 );
 
 inPage(
-  "without disks, the first page explains an election, also after later changes, and says for whom the client waits",
+  "without disks, the Raft demo explains an election, also after later changes, and says for whom the client waits",
   async (playground) => {
     const { page } = playground;
     const said = page.locator(".story");
@@ -75,7 +80,7 @@ inPage(
     await playground.button("Undo the last crash").click();
     await said.getByText(/^n\d got three of five votes/).waitFor();
   },
-  { hash: `#${await encodeLink({ ...OPENING, hasDisks: false })}@0` },
+  { hash: `#${await encodeLink({ ...RAFT_DEMO, hasDisks: false })}@0` },
 );
 
 for (
@@ -395,7 +400,7 @@ inPage(
 );
 
 inPage(
-  "the first page plays on after its actions, and says when a request is lost",
+  "the Raft demo plays on after its actions, and says when a request is lost",
   async (playground) => {
     const { page } = playground;
     await playground.goTo(800);
@@ -410,7 +415,7 @@ inPage(
 );
 
 inPage(
-  "the first page explains paused nodes, and how to continue them",
+  "the Raft demo explains paused nodes, and how to continue them",
   async (playground) => {
     const { page } = playground;
     const said = page.locator(".story");
@@ -438,7 +443,7 @@ const CUT_LINES = [
 ] as const;
 
 inPage(
-  "where cut lines prevent a new leader, the first page says so, and connects all nodes",
+  "where cut lines prevent a new leader, the Raft demo says so, and connects all nodes",
   async (playground) => {
     const said = playground.page.locator(".story");
     await said.getByText("With these lines cut, no node gets them.").waitFor();
@@ -448,9 +453,9 @@ inPage(
   },
   {
     hash: `#${await encodeLink({
-      ...OPENING,
+      ...RAFT_DEMO,
       options: {
-        ...OPENING.options,
+        ...RAFT_DEMO.options,
         interventions: CUT_LINES.map((one) => ({ atMs: 800, ...one })),
       },
     })}@1500`,

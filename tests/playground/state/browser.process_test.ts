@@ -1,6 +1,6 @@
 /** Keys, storage, the theme, and unexpected errors. */
 import { assertEquals } from "@std/assert";
-import { createRun, OPENING } from "../../../playground/runs.ts";
+import { createRun, RAFT_DEMO } from "../../../playground/runs.ts";
 import { replaced } from "../../support/replaced.ts";
 import { test } from "../../support/permissions.ts";
 import { FakeBrowser, FakeElement, importAgain } from "./fake_browser.ts";
@@ -25,7 +25,7 @@ async function press(
 }
 
 Deno.test("keys: arrows step, also when held, and with Shift from decision to decision", async () => {
-  await using page = await FakePage.at(10, OPENING);
+  await using page = await FakePage.at(10, RAFT_DEMO);
   for (const fields of [{ repeat: true }, { shiftKey: true }]) {
     for (const key of ["ArrowRight", "ArrowLeft"]) {
       assertEquals(await press(page, key, fields), true);

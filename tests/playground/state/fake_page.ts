@@ -23,7 +23,7 @@ async function loadModules() {
     links: await import("../../../playground/page/links.ts"),
     linkView: await import("../../../playground/page/link_view.ts"),
     open: await import("../../../playground/page/open.ts"),
-    opening: await import("../../../playground/page/opening.ts"),
+    raftDemo: await import("../../../playground/page/raft_demo.ts"),
     ownSettings: await import("../../../playground/page/own_settings.ts"),
     regroup: await import("../../../playground/page/regroup.ts"),
     trouble: await import("../../../playground/page/trouble.ts"),
@@ -42,7 +42,7 @@ export const {
   links,
   linkView,
   open,
-  opening,
+  raftDemo,
   ownSettings,
   regroup,
   trouble,
@@ -54,7 +54,7 @@ export const ECHO = createRun("echo");
 export const OWN = createRun("echo", { source: "export function setUp() {}" });
 
 /** The signals that tests may change, and their first values. */
-const INITIAL_VALUES = [model, files, lessons, opening]
+const INITIAL_VALUES = [model, files, lessons, raftDemo]
   .flatMap((module) => Object.values(module))
   .filter(isWritableSignal)
   .map((signal) => ({ signal, value: signal.value }));

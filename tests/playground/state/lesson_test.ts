@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { election } from "../../../playground/lessons/election.ts";
 import { leak } from "../../../playground/lessons/leak.ts";
 import type { Lesson } from "../../../playground/lessons/lesson.ts";
-import { OPENING } from "../../../playground/runs.ts";
+import { RAFT_DEMO } from "../../../playground/runs.ts";
 import { sampleFrame, sampleNodes } from "../sample_frames.ts";
 import {
   changes,
@@ -12,8 +12,8 @@ import {
   files,
   lessons,
   model,
-  opening,
   OWN,
+  raftDemo,
   run,
 } from "./fake_page.ts";
 
@@ -136,7 +136,7 @@ for (
 
 Deno.test("lesson: its mistake is marked once it is done or closed, like the nodes' own alerts", async () => {
   await using page = new FakePage();
-  page.frame.nodes = sampleNodes({}, { alert: true }, {});
+  page.frame.nodes = sampleNodes({ pending: 50 }, { alert: true }, {});
   const warned = () => lessons.warnings.value.map(({ id }) => id);
   await lessons.beginLesson(leak);
   assertEquals(warned(), ["n1"]);
@@ -148,54 +148,54 @@ Deno.test("lesson: its mistake is marked once it is done or closed, like the nod
   assertEquals([warned(), lessons.runsBetter.value], [["n1"], false]);
 });
 
-Deno.test("opening: the exercise asks to crash the first leader, and then says what follows", async () => {
+Deno.test("Raft demo: it asks to crash the first leader, and then says what follows", async () => {
   await using page = new FakePage();
   page.frame = { nodes: sampleNodes({}, {}, {}), elected: [] };
-  await run.begin(OPENING);
-  assertEquals(opening.opening.value, { step: "start" });
+  await run.begin(RAFT_DEMO);
+  assertEquals(raftDemo.raftSituation.value, { step: "start" });
   const elected = [{ node: "n0", term: 1, atMs: 0 }];
   page.frame = {
     nodes: sampleNodes({ role: "leader", term: 1 }, {}, {}),
     elected,
   };
   await run.step();
-  assertEquals(opening.opening.value, { step: "crash", leader: "n0" });
+  assertEquals(raftDemo.raftSituation.value, { step: "crash", leader: "n0" });
   page.frame.nodes = sampleNodes({ role: "leader", term: 2 }, {}, {});
   await run.step();
-  assertEquals(opening.opening.value, undefined);
+  assertEquals(raftDemo.raftSituation.value, undefined);
   page.frame.nodes = sampleNodes({ state: "down" }, {}, {});
   await changes.intervene(CRASH);
-  assertEquals([opening.opening.value?.step, opening.isStuck.value], [
+  assertEquals([raftDemo.raftSituation.value?.step, raftDemo.isStuck.value], [
     "election",
     false,
   ]);
-  opening.closedFor.value = model.recipe.value;
-  assertEquals(opening.opening.value, undefined);
+  raftDemo.closedFor.value = model.recipe.value;
+  assertEquals(raftDemo.raftSituation.value, undefined);
   // Without the user's help, nothing would happen any more.
   page.frame.nodes = sampleNodes({ state: "down" }, { state: "down" }, {});
   await run.step();
-  assertEquals([opening.opening.value?.step, opening.isStuck.value], [
+  assertEquals([raftDemo.raftSituation.value?.step, raftDemo.isStuck.value], [
     "stopped",
     true,
   ]);
 });
 
-Deno.test("opening: another seed, size, workload or code is no longer the exercise", async () => {
+Deno.test("Raft demo: another seed, size, workload or code is no longer the demo", async () => {
   await using _page = new FakePage();
-  const { options } = OPENING;
-  const isOpening = (fields: object) => {
-    model.recipe.value = { ...OPENING, ...fields };
-    return opening.isOpening.value;
+  const { options } = RAFT_DEMO;
+  const isRaftDemo = (fields: object) => {
+    model.recipe.value = { ...RAFT_DEMO, ...fields };
+    return raftDemo.isRaftDemo.value;
   };
-  assertEquals(isOpening({ options: { ...options, durationMs: 1 } }), true);
+  assertEquals(isRaftDemo({ options: { ...options, durationMs: 1 } }), true);
   for (const name of ["seed", "operations", "nodes", "clients"]) {
     assertEquals(
-      isOpening({ options: { ...options, [name]: 7 } }),
+      isRaftDemo({ options: { ...options, [name]: 7 } }),
       false,
       name,
     );
   }
-  assertEquals([isOpening({ workload: "echo" }), isOpening({ source: "" })], [
+  assertEquals([isRaftDemo({ workload: "echo" }), isRaftDemo({ source: "" })], [
     false,
     false,
   ]);

@@ -2,7 +2,11 @@
 import { assertEquals } from "@std/assert";
 import { encodeLink, type LinkedRun } from "../../../lib/testing/sim/mod.ts";
 import { leak } from "../../../playground/lessons/leak.ts";
-import { createRun, OPENING } from "../../../playground/runs.ts";
+import { LESSONS } from "../../../playground/lessons/mod.ts";
+import { createRun } from "../../../playground/runs.ts";
+import firstLinks from "../../testing/sim/first_links.json" with {
+  type: "json",
+};
 import { sampleBroken } from "../sample_frames.ts";
 import {
   ECHO,
@@ -114,13 +118,14 @@ Deno.test("address: it doesn't change during a seek, or in a report", async () =
   assertEquals([page.location.hash, page.history.length], ["", 1]);
 });
 
-Deno.test("open: without a link, the first run plays, unless the user prefers reduced motion", async () => {
+Deno.test("open: without a link, the reaper plays, unless the user prefers reduced motion", async () => {
   await using page = new FakePage();
   page.location.hash = "#";
   await open.openPage();
-  assertEquals([model.recipe.value, playing.value, notice.value], [
-    OPENING,
+  assertEquals([model.recipe.value, speed.value], [leak.run, leak.speed]);
+  assertEquals([playing.value, lesson.value, notice.value], [
     true,
+    undefined,
     undefined,
   ]);
   page.location.hash = "#nonsense";
@@ -131,6 +136,28 @@ Deno.test("open: without a link, the first run plays, unless the user prefers re
     notice.value?.tone,
     notice.value?.text.endsWith(". This is another run."),
   ], [false, "bad", true]);
+});
+
+Deno.test("open: the start page leaves the user's saved code in the editor", async () => {
+  await using page = new FakePage();
+  files.edit("// mine");
+  const saved = files.file.value;
+  page.location.hash = "";
+  await open.openPage();
+  assertEquals([files.file.value, files.lastFile.value], [saved, saved]);
+});
+
+Deno.test("open: each released link to a lesson belongs to that lesson, under its released number", async () => {
+  for (
+    const [index, [id, link]] of Object.entries(firstLinks.lessons).entries()
+  ) {
+    await using page = new FakePage();
+    page.location.hash = `#${link}`;
+    await open.openPage();
+    // Saved files have names such as "My copy of Lesson 2".
+    assertEquals(LESSONS[index]?.id, id);
+    assertEquals(links.ownLesson.value?.id, id);
+  }
 });
 
 Deno.test("open: a link with a time shows that view, paused", async () => {

@@ -1,7 +1,7 @@
 /** Starting runs, their failures, and the panels. */
 import { assertEquals } from "@std/assert";
 import { deferred } from "../../../lib/util/deferred.ts";
-import { createRun, OPENING } from "../../../playground/runs.ts";
+import { createRun, RAFT_DEMO } from "../../../playground/runs.ts";
 import { sampleBroken, sampleMessage, samplePanels } from "../sample_frames.ts";
 import {
   connection,
@@ -19,7 +19,7 @@ const START_TIMEOUT =
   "The simulator didn't start within 20 s. Try again, or reload the page.";
 
 Deno.test("begin: a new run forgets all about the last one, and keeps its interventions apart", async () => {
-  await using page = await FakePage.at(500, OPENING);
+  await using page = await FakePage.at(500, RAFT_DEMO);
   const {
     selected,
     details,
@@ -72,10 +72,10 @@ Deno.test("begin: a new run forgets all about the last one, and keeps its interv
 });
 
 Deno.test("begin: the same workload keeps the filter and the tab", async () => {
-  await using _page = await FakePage.at(0, OPENING);
+  await using _page = await FakePage.at(0, RAFT_DEMO);
   model.filter.value = "vote";
   tab.value = "logs";
-  await run.begin(OPENING);
+  await run.begin(RAFT_DEMO);
   assertEquals([model.filter.value, tab.value], ["vote", "logs"]);
 });
 

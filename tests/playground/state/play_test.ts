@@ -1,7 +1,7 @@
 /** Playing, pausing and stepping. */
 import { assertEquals, assertRejects } from "@std/assert";
 import { deferred } from "../../../lib/util/deferred.ts";
-import { OPENING } from "../../../playground/runs.ts";
+import { RAFT_DEMO } from "../../../playground/runs.ts";
 import { sampleBroken, sampleFrame, sampleNodes } from "../sample_frames.ts";
 import { ECHO, failWith, FakePage, model, run } from "./fake_page.ts";
 
@@ -222,10 +222,10 @@ Deno.test("play: the longer version of a run that has been replaced is dropped",
   const longer = deferred();
   page.session.extended = () => longer.promise;
   const toggled = run.togglePlay();
-  await run.begin(OPENING);
+  await run.begin(RAFT_DEMO);
   longer.resolve(ECHO);
   await toggled;
-  assertEquals(model.recipe.value, OPENING);
+  assertEquals(model.recipe.value, RAFT_DEMO);
 });
 
 Deno.test("step: without a run, no move reaches the worker", async () => {
@@ -269,12 +269,12 @@ Deno.test("play: only a run that was playing goes on after a hold, unless the us
 });
 
 Deno.test("step: only Gyre's Raft goes from decision to decision", async () => {
-  for (const linked of [OPENING, undefined]) {
+  for (const linked of [RAFT_DEMO, undefined]) {
     await using page = await FakePage.at(10, linked);
     for (
       const move of [run.step, run.stepToDecision, run.back, run.backToDecision]
     ) await move();
-    const isRaft = linked === OPENING;
+    const isRaft = linked === RAFT_DEMO;
     assertEquals(page.takeCalls(), [["step", false], ["step", isRaft], [
       "back",
       false,

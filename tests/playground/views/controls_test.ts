@@ -3,7 +3,11 @@ import { assert, assertEquals } from "@std/assert";
 import { h } from "preact";
 import type { EditorCallbacks } from "../../../playground/editor/code_mirror.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
-import { createRun, isReplicated, OPENING } from "../../../playground/runs.ts";
+import {
+  createRun,
+  isReplicated,
+  RAFT_DEMO,
+} from "../../../playground/runs.ts";
 import { replaced } from "../../support/replaced.ts";
 import { sampleBroken } from "../sample_frames.ts";
 import {
@@ -172,7 +176,7 @@ Deno.test("setup: each field changes its option", async () => {
 });
 
 Deno.test("setup: a run of the user's unwritten file opens the editor", async () => {
-  await using page = await RenderedPage.open({ run: OPENING });
+  await using page = await RenderedPage.open({ run: RAFT_DEMO });
   await page.click("New run");
   await page.enter("Workload", "g-set");
   const options = [
@@ -203,7 +207,7 @@ Deno.test("setup: another seed starts no run beyond the limits of the fields", a
 });
 
 Deno.test("player: the buttons are enabled where they can do something", async () => {
-  await using page = await RenderedPage.open({ run: OPENING, atMs: 0 });
+  await using page = await RenderedPage.open({ run: RAFT_DEMO, atMs: 0 });
   assertEquals(page.lines(".buttons, .clock"), [
     "(To the start)(One step back)[Play][One step](Previous decision)[Next decision]",
     "0 ms step 0",
@@ -478,7 +482,7 @@ Deno.test("setup: only a run of Gyre's Raft keeps the paper's elections", async 
   const kept = [];
   for (const workload of ["lin-kv", "echo"]) {
     await using page = await RenderedPage.open({
-      run: { ...OPENING, hasPlainElections: true },
+      run: { ...RAFT_DEMO, hasPlainElections: true },
       view: SetupDrawer,
     });
     await page.enter("Workload", workload);
@@ -512,7 +516,7 @@ Deno.test("setup: it offers each of the user's files once, and starts with the o
 });
 
 Deno.test("player: each button makes its move, and has an icon of its own", async () => {
-  await using page = await RenderedPage.open({ run: OPENING, view: Player });
+  await using page = await RenderedPage.open({ run: RAFT_DEMO, view: Player });
   for (
     const name of [
       "One step",

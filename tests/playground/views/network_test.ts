@@ -1,6 +1,6 @@
 /** The picture of the network: nodes, boxes, menus and the legend. */
 import { assert, assertEquals } from "@std/assert";
-import { OPENING } from "../../../playground/runs.ts";
+import { RAFT_DEMO } from "../../../playground/runs.ts";
 import { withBreakableFields } from "../../../playground/views/unbroken.ts";
 import { countsOf } from "../../../playground/worker/node_view.ts";
 import { replaced } from "../../support/replaced.ts";
@@ -275,7 +275,7 @@ Deno.test("menu: a node's entries follow its state and its group", async () => {
 
 Deno.test("menu: a Raft follower can be made to time out first", async () => {
   await using page = await RenderedPage.open({
-    run: OPENING,
+    run: RAFT_DEMO,
     frame: {
       nodes: sampleNodes(LEADER, FOLLOWER, { role: "follower", rate: 2 }),
     },
@@ -350,7 +350,7 @@ Deno.test("menu: the arrow keys move through it, and a second click or one elsew
 });
 
 Deno.test("menu: a request is sent from the overview, unless the Raft logs are open, which also have the form", async () => {
-  await using page = await RenderedPage.open({ run: OPENING });
+  await using page = await RenderedPage.open({ run: RAFT_DEMO });
   const opened = [];
   for (const tab of ["logs", "messages"] as const) {
     model.select(undefined);
@@ -401,7 +401,7 @@ Deno.test("menu: a link is cut or restored in one direction or both", async () =
 
 Deno.test("menu: a message on its way can be changed, and pointing at it shows its body", async () => {
   await using page = await RenderedPage.open({
-    run: OPENING,
+    run: RAFT_DEMO,
     frame: { flying: FLYING },
   });
   page.session.message = (m) =>

@@ -5,7 +5,7 @@ import type { Intervention } from "../../../lib/testing/sim/mod.ts";
 import { MAX_SNAPSHOT_ENTRIES } from "../../../lib/testing/sim/scenarios/replica_snapshot.ts";
 import { MAX_LOG_LINES } from "../../../playground/log_line.ts";
 import type { PanelQuery } from "../../../playground/panels.ts";
-import { createRun, OPENING, WORKLOADS } from "../../../playground/runs.ts";
+import { createRun, RAFT_DEMO, WORKLOADS } from "../../../playground/runs.ts";
 import { newValue, requestsOf } from "../../../playground/views/requests.ts";
 import { countsOf } from "../../../playground/worker/node_view.ts";
 import { sampleBroken, sampleMessage, sampleNodes } from "../sample_frames.ts";
@@ -36,7 +36,7 @@ const withChanges = (...interventions: Intervention[]) => ({
 });
 
 Deno.test("tabs: the keys move between them, and Raft has its logs instead of the output", async () => {
-  await using page = await RenderedPage.open({ run: OPENING });
+  await using page = await RenderedPage.open({ run: RAFT_DEMO });
   assertEquals(
     page.text(".tabs"),
     "[Overview][Messages][Diagram][Raft logs][Code]",
@@ -126,7 +126,7 @@ Deno.test("result: warns when Raft has no majority, and lists each check once", 
     verdict("leaks", "holds", false),
   ];
   await using page = await RenderedPage.open({
-    run: OPENING,
+    run: RAFT_DEMO,
     frame: { nodes: sampleNodes({ state: "down" }, {}), clients: ["c1"] },
     panels: { verdicts },
   });
@@ -591,7 +591,7 @@ Deno.test("Raft logs: show each node's entries, and list conflicts first", async
       lastIndex: entries.at(-1)?.index ?? 0,
     }) as never;
   await using page = await RenderedPage.open({
-    run: OPENING,
+    run: RAFT_DEMO,
     panels: { logs: [log("n0", "leader", 0, 0)] },
   });
   await page.click("Raft logs");
@@ -658,14 +658,14 @@ Deno.test("Raft's rules: changing them repeats the run without the changes to si
     atMs: 2,
   }] as const;
   await using page = await RenderedPage.open({
-    run: { ...OPENING, options: { ...OPENING.options, interventions } },
+    run: { ...RAFT_DEMO, options: { ...RAFT_DEMO.options, interventions } },
   });
   const toggle = async () => {
     page.find(".rules input").click();
     await page.update();
     const [, loaded, moment] = page.takeCalls("load")[0] as [
       string,
-      typeof OPENING,
+      typeof RAFT_DEMO,
       object,
     ];
     return [
@@ -715,7 +715,7 @@ Deno.test("clocks: the form accepts the rate of a random drift", async () => {
 });
 
 Deno.test("send: a field for a number refuses other text", async () => {
-  await using page = await RenderedPage.open({ run: OPENING });
+  await using page = await RenderedPage.open({ run: RAFT_DEMO });
   await page.click("Details of n1");
   const accepted = [];
   for (const text of ["7", "-1.5", "x", "1,5"]) {
@@ -788,7 +788,7 @@ Deno.test("result: Raft lacks no majority while it starts, and its timeouts need
   const starting = { state: "starting" } as const;
   await using page = await RenderedPage.open({
     view: Panel,
-    run: OPENING,
+    run: RAFT_DEMO,
     frame: {
       nodes: sampleNodes(starting, starting, { counts: counts({ reaped: 1 }) }),
     },
@@ -809,10 +809,10 @@ Deno.test("hash: it shows that it is being computed, and the command line can't 
   );
 });
 
-Deno.test("overview: the first run has an introduction, which gives way to a node, and neither counters nor a chart", async () => {
+Deno.test("overview: the Raft demo has an introduction, which gives way to a node, and neither counters nor a chart", async () => {
   await using page = await RenderedPage.open({
     view: Panel,
-    run: OPENING,
+    run: RAFT_DEMO,
     panels: { chart: { curves: [], most: 3 } },
   });
   assertEquals(page.lines("h2, .nodes thead, .chart"), [
@@ -836,7 +836,7 @@ Deno.test("overview: the first run has an introduction, which gives way to a nod
 });
 
 Deno.test("Raft's rules: they scroll into view when the user opens them, and a playing run goes on with the others", async () => {
-  await using page = await RenderedPage.open({ view: Panel, run: OPENING });
+  await using page = await RenderedPage.open({ view: Panel, run: RAFT_DEMO });
   await page.fire(".rules", "toggle");
   assertEquals(page.scrolledTo.map(({ className }) => className), ["rules"]);
   await run.togglePlay();
@@ -854,7 +854,7 @@ Deno.test("Raft's rules: they scroll into view when the user opens them, and a p
     ],
     [true, true, 0, length + 1],
   );
-  await run.begin({ workload: OPENING.workload, options: OPENING.options });
+  await run.begin({ workload: RAFT_DEMO.workload, options: RAFT_DEMO.options });
   await page.update();
   assertEquals(page.lines(".rules"), [], "a run with random disturbances");
 });
@@ -986,7 +986,7 @@ Deno.test("messages: a garbled one is an error, an ended one leads to its moment
   const rows = [sampleMessage(1, { fate: "garbled" })];
   await using page = await RenderedPage.open({
     view: Panel,
-    run: OPENING,
+    run: RAFT_DEMO,
     atMs: 200,
     panels: { messages: { rows, found: 1, all: 1 }, types: ["hello"] },
   });
@@ -1112,7 +1112,7 @@ Deno.test("Raft logs: a long log shows its end, and a request from below brings 
   const empty = { ...log, node: "n1", lastIndex: 0, entries: [] };
   await using page = await RenderedPage.open({
     view: Panel,
-    run: OPENING,
+    run: RAFT_DEMO,
     panels: { logs: [log, empty] as never },
   });
   await page.click("Raft logs");

@@ -3,9 +3,9 @@ import { assert, assertEquals } from "@std/assert";
 import { h } from "preact";
 import type { Intervention, LinkedRun } from "../../../lib/testing/sim/mod.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
-import type { Opening } from "../../../playground/page/opening.ts";
+import type { RaftSituation } from "../../../playground/page/raft_demo.ts";
 import type { Notice } from "../../../playground/page/model.ts";
-import { createRun, OPENING } from "../../../playground/runs.ts";
+import { createRun, RAFT_DEMO } from "../../../playground/runs.ts";
 import {
   cutsBetween,
   sampleBroken,
@@ -16,8 +16,8 @@ import {
   files,
   lessons,
   model,
-  opening,
   OWN,
+  raftDemo,
   run,
 } from "../state/fake_page.ts";
 import { RenderedPage } from "./rendered_page.ts";
@@ -56,7 +56,10 @@ const WRITE = {
 
 /** Opens the first run at 500 ms, after some changes. */
 function openRaft(interventions: Intervention[], frame: object, panels = {}) {
-  const linked = { ...OPENING, options: { ...OPENING.options, interventions } };
+  const linked = {
+    ...RAFT_DEMO,
+    options: { ...RAFT_DEMO.options, interventions },
+  };
   return RenderedPage.open({
     run: linked,
     atMs: 500,
@@ -297,7 +300,7 @@ Deno.test("story: a leader that keeps its majority stays", async () => {
 /** Returns the commentary on a situation at 500 ms, in a cluster of some size. */
 async function comment(
   page: RenderedPage,
-  situation: Opening,
+  situation: RaftSituation,
   size = 3,
 ): Promise<string> {
   const frame = sampleFrame({
@@ -321,7 +324,7 @@ Deno.test("story: each situation of a Raft cluster has its sentence and its offe
     "That node wins if it has missed no entries that most nodes have. If not, another one does. [Play]";
   const lostMemory =
     "can vote, and a leader needs two votes. The others have lost their memory, as they keep nothing on disk. [Undo the last crash]";
-  const expected: [Opening, string][] = [
+  const expected: [RaftSituation, string][] = [
     [
       { step: "deposed", leader: "n0", hasHeard: true },
       `A node has come back with a later term, so n0 has stopped leading. ${rest}`,
@@ -450,7 +453,7 @@ Deno.test("story: writing one's own node ends the exercise, and opens the simple
   });
   await page.click("write your own node");
   assertEquals(
-    [opening.closedFor.value, files.file.value.id, model.tab.value],
+    [raftDemo.closedFor.value, files.file.value.id, model.tab.value],
     [model.recipe.value, "own echo", "code"],
   );
 });
@@ -488,7 +491,7 @@ Deno.test("story: other runs get a hint that fits them", async () => {
   await run.begin(OWN);
   page.media.add("(pointer: coarse)");
   stories.push(...(await tell(page, {})).slice(1));
-  await run.begin(LESSONS[1]!.run);
+  await run.begin(LESSONS[2]!.run);
   stories.push(...(await tell(page, {})).slice(1));
   model.busy.value = true;
   await page.update();
@@ -501,7 +504,7 @@ Deno.test("story: other runs get a hint that fits them", async () => {
     "These nodes send all news through n0. Those that can’t reach it need ten seconds or more until another node replaces it.",
     "1 more change will follow as the run goes on. [Take the first lesson]",
     "Tap a node, a line or a message to change something. [Run to the end]",
-    "This run belongs to a lesson. [Open lesson 2] · To the start page",
+    "This run belongs to a lesson. [Open lesson 3] · To the start page",
     "Loading…",
     "Going to 7 ms…",
   ]);
@@ -729,11 +732,11 @@ Deno.test("story: it suggests the first lesson that isn't done, until all are", 
 Deno.test("story: the run of a completed lesson leads to another lesson, and back to the user's node", async () => {
   await using page = await RenderedPage.open({
     view: Story,
-    run: LESSONS[1]!.run,
+    run: LESSONS[2]!.run,
   });
   files.edit("// mine");
   files.openFile(files.fileFor("kafka"));
-  lessons.lessonsDone.value = new Set([LESSONS[1]!.id]);
+  lessons.lessonsDone.value = new Set([LESSONS[2]!.id]);
   await page.update();
   assertEquals(
     page.text(".story"),

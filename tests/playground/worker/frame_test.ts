@@ -357,3 +357,12 @@ Deno.test("history: it keeps the first state of each of the latest 2000 steps", 
     undefined,
   ]);
 });
+
+Deno.test("frame: a receiver that is no service of the run is unknown", () => {
+  const services = ["lin-kv", "nobody"];
+  const frame = createFrame(snapshot({ services: ["lin-kv"] }), {
+    ...CONTEXT,
+    services,
+  });
+  assertEquals(frame.unknownIds, ["nobody"]);
+});

@@ -1,37 +1,37 @@
 /**
- * The state of the "opening", the exercise that greets a first visitor: crash
- * the Raft leader, and watch the other nodes elect a new one. Other Raft runs
- * reuse the opening's commentary on the user's changes.
+ * The state of the Raft demo, in which the user crashes the leader, and watches
+ * the other nodes elect a new one. Other Raft runs reuse the demo's commentary
+ * on the user's changes.
  */
 import { computed, signal } from "@preact/signals";
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { findLeader } from "../lessons/lesson.ts";
 import { FIRST_TERM } from "../lessons/raft.ts";
-import { isReplicated, OPENING } from "../runs.ts";
+import { isReplicated, RAFT_DEMO } from "../runs.ts";
 import { findLeadership, type Leadership } from "./leadership.ts";
 import { changesUntil, recipe, textFrame } from "./model.ts";
 
-/** The state of the exercise. */
-export type Opening =
+/** The state of the demo. */
+export type RaftSituation =
   | { step: "start" }
   | { step: "crash"; leader: string }
   | Leadership;
 
-/** The run for which the user has closed the exercise. */
+/** The run for which the user has closed the demo. */
 export const closedFor = signal<LinkedRun | undefined>(undefined);
 
 /**
- * The options that identify the opening's run. Others, such as the latency, may
- * change without ending the exercise.
+ * The options that identify the demo's run. Others, such as the latency, may
+ * change without ending the demo.
  */
 const DEFINING_OPTIONS = ["seed", "operations", "nodes", "clients"] as const;
 
-/** Whether the current run is the opening's. */
-export const isOpening = computed((): boolean => {
+/** Whether the current run is the demo's. */
+export const isRaftDemo = computed((): boolean => {
   const { workload, options, source } = recipe.value;
-  if (source !== undefined || workload !== OPENING.workload) return false;
+  if (source !== undefined || workload !== RAFT_DEMO.workload) return false;
   return DEFINING_OPTIONS.every((name) =>
-    options[name] === OPENING.options[name]
+    options[name] === RAFT_DEMO.options[name]
   );
 });
 
@@ -52,25 +52,25 @@ export const isStuck = computed((): boolean => {
   return step === "too few" || step === "stopped" || step === "cut";
 });
 
-/** The cluster's first leader, which the exercise asks the user to crash. */
+/** The cluster's first leader, which the demo asks the user to crash. */
 export const firstLeader = computed((): string | undefined => {
-  if (textFrame.value === undefined || !isOpening.value) return undefined;
+  if (textFrame.value === undefined || !isRaftDemo.value) return undefined;
   const leader = findLeader(textFrame.value);
   return leader?.term === FIRST_TERM ? leader.id : undefined;
 });
 
 /**
- * The state of the exercise. Other Raft runs have a state from the user's first
+ * The state of the demo. Other Raft runs have a state from the user's first
  * change on. It is `undefined` for runs without Raft, and when there is nothing
  * to comment on.
  */
-export const opening = computed((): Opening | undefined => {
+export const raftSituation = computed((): RaftSituation | undefined => {
   // A run that is stuck needs the commentary, even if the user has closed it.
   if (closedFor.value === recipe.value && !isStuck.value) return undefined;
   if (leadership.value !== undefined) return leadership.value;
   const leader = firstLeader.value;
   if (leader !== undefined) return { step: "crash", leader };
-  const awaitsFirstLeader = isOpening.value &&
+  const awaitsFirstLeader = isRaftDemo.value &&
     textFrame.value?.elected?.length === 0;
   return awaitsFirstLeader ? { step: "start" } : undefined;
 });

@@ -1,0 +1,85 @@
+/** The start page, and what the page says about a run that leaks. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { leak } from "../../../playground/lessons/leak.ts";
+import { RAFT_DEMO } from "../../../playground/runs.ts";
+import { sampleNodes } from "../sample_frames.ts";
+import { lessons, model } from "../state/fake_page.ts";
+import { RenderedPage } from "./rendered_page.ts";
+
+const LEAKING = sampleNodes({ pending: 26 }, { pending: 10 }, { pending: 10 });
+const LEAK =
+  "! n0 keeps 26 of its requests in memory, and the number only grows.";
+
+function openStartPage(): Promise<RenderedPage> {
+  return RenderedPage.open({ run: leak.run, frame: { nodes: LEAKING } });
+}
+
+Deno.test("start page: it explains the reaper until the user changes the run", async () => {
+  await using page = await openStartPage();
+  assertEquals(
+    page.text(".story"),
+    "Three nodes ask a server that doesn’t exist. n1 and n2 reap their callbacks after 1.5 s, while n0 leaks them. [Take the first lesson] · [Watch Raft elect a leader]",
+  );
+  assertStringIncludes(page.text(".about"), "reaper removes the callback");
+  model.interventions.value = [{ kind: "crash", node: "n0", atMs: 1 }];
+  await page.update();
+  assert(!page.text(".story").includes("leaks"));
+});
+
+Deno.test("start page: it leads to the Raft demo, which plays slowly, and Back returns", async () => {
+  await using page = await openStartPage();
+  model.speed.value = leak.speed;
+  const entries = page.history.length;
+  await page.click("Watch Raft elect a leader");
+  assertEquals(model.recipe.value, RAFT_DEMO);
+  assert(model.speed.value < leak.speed);
+  assertEquals(model.playing.value, false, "the user prefers reduced motion");
+  assertEquals(page.history.length, entries + 1);
+  assertStringIncludes(page.text(".about"), "These five use Raft");
+});
+
+Deno.test("start page: a new run has requests, although the start page has none", async () => {
+  await using page = await openStartPage();
+  await page.click("New run");
+  await page.fire("form.setup", "submit");
+  assertEquals(model.recipe.value.options, RAFT_DEMO.options);
+});
+
+Deno.test("result: a leak is never a pass, and its lesson names it only once it is done", async () => {
+  await using page = await openStartPage();
+  const warning = () => page.text(".result.warning > p");
+  assertEquals(warning(), LEAK);
+  lessons.showLesson(leak);
+  await page.update();
+  assertEquals(
+    warning(),
+    "! Something is going wrong. The lesson shows what it is.",
+  );
+  assertEquals(page.lines(".about"), []);
+  lessons.doneMs.value = 1;
+  await page.show({ ended: true });
+  assertEquals(warning(), LEAK);
+});
+
+Deno.test("story: the end of a run is good news only if it doesn't leak", async () => {
+  await using page = await openStartPage();
+  const story =
+    () => [page.find(".story").className, page.text(".story strong")];
+  await page.show({ ended: true });
+  model.notice.value = { tone: "good", text: "Passed.", ended: true };
+  await page.update();
+  assertEquals(story(), [
+    "story plain",
+    "Finished. The checks don’t notice the mistake in this run.",
+  ]);
+  model.notice.value = { tone: "bad", text: "Wrong.", ended: true };
+  await page.update();
+  assertEquals(story(), ["story bad", "Wrong."]);
+});
+
+Deno.test("network: the box of a receiver says if it doesn't exist", async () => {
+  await using page = await RenderedPage.open({
+    frame: { services: ["lin-kv", "nobody"], unknownIds: ["nobody"] },
+  });
+  assertEquals(page.lines(".service"), ["lin-kv", "nobody | (doesn’t exist)"]);
+});
