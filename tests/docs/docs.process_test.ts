@@ -2,7 +2,7 @@
  * Runs the commands of the README and of docs/reaper.md, and compares their output.
  * Those that need the binary run only if `GYRE_BIN` names it, as in CI.
  */
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { fileURLToPath } from "node:url";
 import { TestNode } from "../../lib/testing/unit/mod.ts";
@@ -11,6 +11,8 @@ import { NPX_DENO, succeedTyped } from "../support/ordinary_shell.ts";
 import { readFromRoot, root } from "../support/root.ts";
 import { test, variable } from "../support/permissions.ts";
 import { filesLike } from "../support/files.ts";
+import { outcome } from "../support/outcome.ts";
+import { SAMPLES } from "../support/samples.ts";
 
 const NPX = NPX_DENO.join(" ");
 const binary = variable("GYRE_BIN");
@@ -27,6 +29,11 @@ function blocksOf(path: string) {
       output: output?.split("\n") ?? [],
     }),
   );
+}
+
+/** Returns the part of the README that a reader sees without scrolling. */
+function firstScreen(): string {
+  return readFromRoot("README.md").split("\n").slice(0, 20).join("\n");
 }
 
 /** Hides the figures that differ between runs. */
@@ -86,6 +93,19 @@ for (
   });
 }
 
+test("README.md: the command for the exercise shows both samples passing", async () => {
+  const command = /^npx \S+ \S+ (.*?) +# .*both samples/m.exec(firstScreen());
+  assert(command, "the first screen has no command for the samples");
+  const { code, stdout } = await outcome(
+    [Deno.execPath(), ...command[1]!.split(" ")],
+    { cwd: root },
+  );
+  assertEquals(code, 0, stdout);
+  for (const { name } of SAMPLES) {
+    assertStringIncludes(stdout, `sample case: ${name} ... ok`);
+  }
+});
+
 test({
   name: "README.md: the commands of the binary work as shown",
   ignore: binary === undefined || Deno.build.os === "windows",
@@ -110,9 +130,9 @@ test({
   },
 });
 
-test("the README's first 62 lines show the reaper, and a tour that starts there and has the stated length", () => {
-  const [start = ""] = readFromRoot("README.md").split("\n## Solving");
-  assert(start.trimEnd().split("\n").length <= 62);
+test("the README's first 66 lines show the reaper, and a tour that starts there and has the stated length", () => {
+  const [start = ""] = readFromRoot("README.md").split("\n## Testing");
+  assert(start.trimEnd().split("\n").length <= 66);
   assert(start.includes("](docs/reaper.png)"));
   assert(start.includes("reaped 1 expired callback"));
   const [tour, stated] = /about (\d+) lines in all.*/s.exec(start)!;
@@ -122,16 +142,22 @@ test("the README's first 62 lines show the reaper, and a tour that starts there 
     name ? functionIn(readFromRoot(path!), name) : readFromRoot(path!)
   );
   const length = texts.join("").split("\n").length - 1;
+  assert(
+    texts.some((text) => text.includes("new Node(")),
+    "it skips the node's creation",
+  );
   assert(Math.abs(length - Number(stated)) <= 20, `it has ${length} lines`);
 });
 
-/** Returns a function or method with its doc comment. */
+/** Returns a function or method, with its doc comment if it has one. */
 function functionIn(source: string, name: string): string {
-  const pattern = `^( *)${name}\\(.*?^\\1}\n`;
+  const pattern = `^( *)(?:export )?(?:async function )?${name}\\(.*?^\\1}\n`;
   const found = new RegExp(pattern, "ms").exec(source);
   assert(found, `there is no function ${name}`);
-  return source.slice(source.lastIndexOf("/**", found.index), found.index) +
-    found[0];
+  const before = source.slice(0, found.index);
+  const hasComment = before.endsWith("*/\n");
+  const comment = hasComment ? before.slice(before.lastIndexOf("/**")) : "";
+  return comment + found[0];
 }
 
 test("the node of docs/reaper.md answers null when its RPC times out, and keeps no callback", async () => {
@@ -148,16 +174,17 @@ test("the node of docs/reaper.md answers null when its RPC times out, and keeps 
   assertEquals([type, value, tested.node.pendingCount], ["ask_ok", null, 0]);
 });
 
-test("the README starts with Gyre, and has its two commands on the first screen", () => {
+test("the README starts with Gyre, and has the exercise and its two commands on the first screen", () => {
   const lines = readFromRoot("README.md").split("\n");
   assert(lines[2]!.startsWith("Gyre is "));
-  const screen = lines.slice(0, 20).join("\n");
+  const screen = firstScreen();
+  assertStringIncludes(screen, "exercise");
   assert(screen.includes(`${NPX} task demo`));
   assert(screen.includes(`${NPX} task test`));
 });
 
-test("README.md has at most 125 lines", () => {
-  assert(readFromRoot("README.md").trimEnd().split("\n").length <= 125);
+test("README.md has at most 140 lines", () => {
+  assert(readFromRoot("README.md").trimEnd().split("\n").length <= 140);
 });
 
 test("the manual has at most 21,000 words, besides the reference", () => {

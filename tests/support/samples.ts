@@ -9,7 +9,7 @@ const withoutSpaces = (lines: string) => `${lines.replaceAll(" ", "")}\n`;
 
 export const SAMPLES = [
   {
-    name: "pending_count is 0 after init",
+    name: "Pending count starts at zero",
     input:
       `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}
 {"src":"c1","dest":"n1","body":{"type":"pending_count","msg_id":2}}
@@ -20,7 +20,7 @@ export const SAMPLES = [
     ),
   },
   {
-    name: "send_fire_forget sends an RPC and reports it as pending",
+    name: "Fire-and-forget increases pending count",
     input:
       `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1","n2"]}}
 {"src":"c1","dest":"n1","body":{"type":"send_fire_forget","msg_id":2,"target":"n2","payload":{"type":"echo","echo":"lost"}}}
