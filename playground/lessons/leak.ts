@@ -51,7 +51,7 @@ export const leak: Lesson = {
     return {
       nodes: [leaky.id],
       text:
-        `n0 keeps ${leaky.pending} of its requests in memory, and the number only grows.`,
+        `n0 leaks: it keeps ${leaky.pending} requests in memory, and no reply will come.`,
     };
   },
   answer:

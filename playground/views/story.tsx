@@ -7,7 +7,7 @@ import { LESSONS } from "../lessons/mod.ts";
 import type { Linked } from "../linked.ts";
 import { describeLinked } from "../linked_text.ts";
 import { showCause, showEvidence } from "../page/causes.ts";
-import { beginLesson, hasMistake } from "../page/lesson.ts";
+import { beginLesson } from "../page/lesson.ts";
 import { addHistoryEntry, ownLesson } from "../page/links.ts";
 import {
   interventions,
@@ -28,7 +28,7 @@ import { Prompt } from "./prompt.tsx";
  * announce.
  */
 export function Story(): VNode {
-  const shown = notice.value && withReservation(notice.value);
+  const shown = notice.value;
   const promptTone = isStuck.value ? "plain" : "";
   const tone = shown?.tone ?? promptTone;
   // A lesson gives its own instructions, so it needs no prompt unless the run
@@ -40,14 +40,6 @@ export function Story(): VNode {
       {!shown && hasPrompt && <Prompt />}
     </div>
   );
-}
-
-/** Qualifies the notice of a passed run if that run shows a lesson's mistake. */
-function withReservation(shown: Notice): Notice {
-  const hasPassed = shown.ended && shown.tone === "good";
-  if (!hasPassed || !hasMistake.value) return shown;
-  const text = "Finished. The checks don’t notice the mistake in this run.";
-  return { ...shown, tone: "plain", text };
 }
 
 function NoticeView({ shown }: { shown: Notice }): VNode {

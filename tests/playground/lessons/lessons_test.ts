@@ -214,7 +214,7 @@ Deno.test("lessons: the leak shows once n0 has over 40 requests, and the others 
   );
   assertEquals(lesson("leak").mistake!(sampleFrame(nodes(41))), {
     nodes: ["n0"],
-    text: "n0 keeps 41 of its requests in memory, and the number only grows.",
+    text: "n0 leaks: it keeps 41 requests in memory, and no reply will come.",
   });
 });
 

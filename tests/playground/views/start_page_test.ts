@@ -8,7 +8,7 @@ import { RenderedPage } from "./rendered_page.ts";
 
 const LEAKING = sampleNodes({ pending: 26 }, { pending: 10 }, { pending: 10 });
 const LEAK =
-  "! n0 keeps 26 of its requests in memory, and the number only grows.";
+  "! n0 leaks: it keeps 26 requests in memory, and no reply will come.";
 
 function openStartPage(): Promise<RenderedPage> {
   return RenderedPage.open({ run: leak.run, frame: { nodes: LEAKING } });
@@ -59,22 +59,6 @@ Deno.test("result: a leak is never a pass, and its lesson names it only once it 
   lessons.doneMs.value = 1;
   await page.show({ ended: true });
   assertEquals(warning(), LEAK);
-});
-
-Deno.test("story: the end of a run is good news only if it doesn't leak", async () => {
-  await using page = await openStartPage();
-  const story =
-    () => [page.find(".story").className, page.text(".story strong")];
-  await page.show({ ended: true });
-  model.notice.value = { tone: "good", text: "Passed.", ended: true };
-  await page.update();
-  assertEquals(story(), [
-    "story plain",
-    "Finished. The checks don’t notice the mistake in this run.",
-  ]);
-  model.notice.value = { tone: "bad", text: "Wrong.", ended: true };
-  await page.update();
-  assertEquals(story(), ["story bad", "Wrong."]);
 });
 
 Deno.test("network: the box of a receiver says if it doesn't exist", async () => {
