@@ -212,7 +212,7 @@ inPage(
     const { page } = playground;
     const result = page.locator(".result p");
     await playground.openLesson("Requests that wait");
-    await playground.goTo(3000);
+    await playground.goTo(1850); // after the first timeouts, before the leak shows
     await page.locator(".result").getByText(
       /^The nodes had \d+ timeouts/,
     )
@@ -498,6 +498,9 @@ inPage(
     await playground.openLesson("A busy node");
     await page.locator(".guess button").first().click();
     await playground.button("Slow n1 down").click();
+    // The button starts playing, which must not happen after the jump.
+    await playground.button("Pause").or(page.locator(".answer")).waitFor();
+    await playground.pause();
     await playground.goTo(2425);
     await playground.button(/^n1, slow, slow: 2 unread/).waitFor();
     await playground.openLesson("Requests that wait");

@@ -279,6 +279,7 @@ inPage(
     assertEquals(await timeLine.getAttribute("max"), max);
     await page.locator(".marks").getByText("duplication").first().waitFor();
   },
+  { hash: "" },
 );
 
 inPage(
