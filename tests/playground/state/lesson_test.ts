@@ -2,6 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { election } from "../../../playground/lessons/election.ts";
 import { leak } from "../../../playground/lessons/leak.ts";
+import { lostUpdates } from "../../../playground/lessons/lost_updates.ts";
 import type { Lesson } from "../../../playground/lessons/lesson.ts";
 import { RAFT_DEMO } from "../../../playground/runs.ts";
 import { sampleFrame, sampleNodes } from "../sample_frames.ts";
@@ -146,6 +147,24 @@ Deno.test("lesson: its mistake is marked once it is done or closed, like the nod
   assertEquals(warned(), ["n0", "n1"]);
   await run.begin(ECHO);
   assertEquals([warned(), lessons.runsBetter.value], [["n1"], false]);
+});
+
+Deno.test("lesson: once it is closed, its better code isn't searched for the mistake", async () => {
+  await using page = new FakePage();
+  page.frame.nodes = sampleNodes({ shown: "12 + 10 = 22" }, {
+    shown: "12 + 2 = 14",
+  });
+  await run.begin(lostUpdates.run);
+  assertEquals(lessons.hasMistake.value, true);
+  await run.begin({ ...lostUpdates.run, source: lostUpdates.better! });
+  assertEquals(lessons.hasMistake.value, false);
+});
+
+Deno.test("Raft demo: other runs don't ask to crash their first leader", async () => {
+  await using page = new FakePage();
+  page.frame.nodes = sampleNodes({ role: "leader", term: 1 }, {}, {});
+  await run.begin(ECHO);
+  assertEquals(raftDemo.firstLeader.value, undefined);
 });
 
 Deno.test("Raft demo: it asks to crash the first leader, and then says what follows", async () => {
