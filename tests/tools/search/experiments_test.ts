@@ -4,6 +4,7 @@ import {
   keyOfPlace,
   type LockPlace,
 } from "../../../lib/tools/process/lock_experiment.ts";
+import type { ThreadError } from "../../../lib/tools/runner/log_errors.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import {
   drawRun,
@@ -14,6 +15,7 @@ import {
   type Variant,
 } from "../../../lib/tools/search/programs/experiments.ts";
 import { findSwitch } from "../../../lib/tools/search/programs/find_switch.ts";
+import { stopClock } from "../../support/stopped_clock.ts";
 import { resultOf } from "../runner/records.ts";
 import { FAILS, playedOf, spaceOf } from "./made_up_runs.ts";
 
@@ -62,7 +64,7 @@ function experimentsOn(
       experiments,
       () => Promise.resolve("with-lines"),
     ))?.result.threadSwitch;
-  return { experiments, runs, find };
+  return { original, experiments, runs, find };
 }
 
 /** Whether a run holds threads of n1 up at one of some sites. */
@@ -289,4 +291,26 @@ Deno.test("holds at random locks take turns between crowded and spread requests"
   );
   const sites = held.flatMap(({ experiment }) => experiment.sites);
   assertEquals([...new Set(sites)].sort(), [0, 1, 2, 3, 4]);
+});
+
+Deno.test("experiments end sooner if a dead thread's error already names a line", async () => {
+  using clock = stopClock();
+  const runsOutOfTime = async (failing: Partial<TestResult>) => {
+    const fails = ({ experiment }: Experiment) => {
+      clock.skip(500);
+      return Boolean(experiment.action) && experiment.sites.includes(2);
+    };
+    const { original, experiments } = experimentsOn(fails, PLACES, failing);
+    const shown = await findSwitch(original, experiments);
+    return shown?.notes?.some((note) => note.includes("out of time")) ?? false;
+  };
+  const threadError: ThreadError = {
+    node: "n0",
+    atMs: 0,
+    text: "KeyError",
+    stack: [{ file: "a.py", line: 7 }],
+    endsThread: true,
+  };
+  assertEquals(await runsOutOfTime({}), false);
+  assertEquals(await runsOutOfTime({ isShort: true, threadError }), true);
 });

@@ -142,19 +142,23 @@ export function requestCount(history: readonly HistoryEntry[]): number {
 }
 
 /** Says that Gyre's own delays have changed the figures. */
-export function lateLines({ late }: Summary): string[] {
+export function lateLines({ late, slowReplies }: Summary): string[] {
   return late
     ? [
-      `${lagText(late)}. That changes the figures.`,
+      `${lagText(late, slowReplies)}. That changes the figures.`,
       "For figures that don't depend on the machine, add --virtual-time if your platform supports it.",
     ]
     : [];
 }
 
-/** Says how late Gyre was. */
-function lagText({ share, longestMs, sent, planned }: LateRun): string {
+/** Says how late Gyre was. It is not to blame for the requests that slow replies have cost. */
+function lagText(
+  { share, longestMs, sent, planned }: LateRun,
+  slowReplies: ReplyPace | undefined,
+): string {
   const delay = `its timers were up to ${formatThousands(longestMs)} ms late`;
-  const hasSkippedRequests = share > TOLERATED.share && sent < planned;
+  const hasSkippedRequests = share > TOLERATED.share && sent < planned &&
+    !slowReplies;
   if (!hasSkippedRequests) return `Gyre lacked CPU time: ${delay}`;
   const requests = `${formatThousands(sent)} of ${formatThousands(planned)}`;
   return `Gyre lacked CPU time: it sent only ${requests} requests, and ${delay}`;

@@ -7,8 +7,14 @@ import {
   NO_REQUESTS,
   onlyIfSlow,
 } from "../../../../lib/tools/diagnosis/analysis/slow_replies.ts";
+import type { Summary } from "../../../../lib/tools/diagnosis/analysis/summary.ts";
+import { buildCase } from "../../../../lib/tools/diagnosis/case.ts";
+import { failureNotes } from "../../../../lib/tools/diagnosis/notes.ts";
 import { examine } from "../../../../lib/tools/diagnosis/examine.ts";
-import { shortfallNotes } from "../../../../lib/tools/diagnosis/words/remarks.ts";
+import {
+  lateLines,
+  shortfallNotes,
+} from "../../../../lib/tools/diagnosis/words/remarks.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
 import { testCommand } from "../../../support/test_command.ts";
 import { endedRun } from "../../../support/verdict_lines.ts";
@@ -16,6 +22,13 @@ import { finding } from "../scripted_result.ts";
 import { historyOf, resultOf, times } from "../../runner/records.ts";
 
 const EXERCISE = ["-w", "callbacks", "--rate=20", "--time-limit=7"];
+
+const LATE_REPLY = {
+  kind: "slow",
+  node: "n0",
+  ms: 6000,
+  messages: [{ body: { type: "echo" } }],
+} as never;
 
 /** Returns requests whose replies take `ms` each. */
 function replies(count: number, ms: number): Partial<HistoryEntry>[] {
@@ -64,6 +77,15 @@ Deno.test("slow replies: a busy machine explains those that are not much longer 
   assertEquals([isSlowWithLag(400), isSlowWithLag(50)], [false, true]);
 });
 
+Deno.test("slow replies: Gyre's own delays are not blamed for the requests that they cost", () => {
+  const late = { share: 0.2, longestMs: 40, sent: 9, planned: 140 };
+  const slowReplies = paceOf(replies(10, 500));
+  assertEquals(
+    lateLines({ late, slowReplies } as Summary)[0],
+    "Gyre lacked CPU time: its timers were up to 40 ms late. That changes the figures.",
+  );
+});
+
 Deno.test("slow replies: in other workloads, a node may wait for its peers", () => {
   assertEquals(isSlow(replies(12, 500), ["3b"]), false);
 });
@@ -82,6 +104,14 @@ Deno.test("slow replies: a failure mentions them only if each reply was slow", (
   assertEquals(notesOn([...replies(5, 500), ...replies(1, 5)]), []);
   assertEquals(notesOn(replies(1, 500)), []);
   assertEquals(notesOn(replies(5, 500), ["1"]), []);
+});
+
+Deno.test("slow replies: one that came too late gets the advice, but only in the exercise", () => {
+  const run = { ...buildCase(resultOf()), causes: [LATE_REPLY] };
+  const hasAdvice = (args: string[]) =>
+    failureNotes(run, { ...testCommand(args).options, seed: 1 })
+      .some(({ kind }) => kind === "needless-wait");
+  assertEquals([hasAdvice(EXERCISE), hasAdvice(["1"])], [true, false]);
 });
 
 Deno.test("slow replies: a search adds up its seeds", () => {
