@@ -29,6 +29,8 @@ export interface SeenRpc {
   msgId: number | undefined;
   /** The times of the target's replies, in ms on the clock of the history. */
   repliedAt: number[];
+  /** Whether the replies are errors. */
+  isRefused?: boolean;
 }
 
 /** An RPC, paired with the client operation that triggered it. */
@@ -155,4 +157,9 @@ export function showsRemovalByReply(count: CallbackCount): boolean {
   if (isTooHigh(count)) return false;
   const { answered, entry } = count;
   return answered.some((rpc) => isTooYoungToExpire(rpc, entry.completedAt));
+}
+
+/** Formats the age of a callback, in tenths of a second. */
+export function formatAge(ms: number): string {
+  return `${(ms / 1000).toFixed(1)} s`;
 }

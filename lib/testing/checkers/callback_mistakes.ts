@@ -10,6 +10,7 @@ import {
   CLEARLY_EARLY_MS,
   excessOf,
   firstReplyAt,
+  formatAge,
   isTooHigh,
   isTooLow,
   MAX_LIFETIME_MS,
@@ -17,6 +18,7 @@ import {
   type Rpc,
   showsRemovalByReply,
 } from "./callback_counts.ts";
+import type { CallbackMistake } from "./facts.ts";
 import { type Problem, problem } from "./finding.ts";
 
 /**
@@ -27,6 +29,12 @@ import { type Problem, problem } from "./finding.ts";
 const STOPPED_REAPER_THRESHOLD_MS = 4000;
 /** Ages are printed in tenths of a second, and should not appear as "0.0 s". */
 const MIN_SHOWN_AGE_MS = 100;
+
+/** The likely reason for a wrong count. Without a `mistake`, several fit. */
+interface Reason {
+  text: string;
+  mistake?: CallbackMistake;
+}
 
 /**
  * Explains a node's first wrong count, if it has one. If the node keeps expired
@@ -55,9 +63,8 @@ function explainLowCount(
   const { entry, reportedCount, certainlyPending } = wrong;
   const minimum = describePending(certainlyPending.length);
   const reason = guessLowCountReason(wrong, counts, rpcs);
-  const text =
-    `${entry.node} counts ${reportedCount}, but at least ${minimum}: ${reason}`;
-  return wrongCountProblem(wrong, text);
+  const fact = `${entry.node} counts ${reportedCount}, but at least ${minimum}`;
+  return wrongCountProblem(wrong, fact, reason);
 }
 
 /**
@@ -72,23 +79,25 @@ function explainHighCount(
   const maximum = describePending(maxPendingCount);
   const fact = `${entry.node} counts ${reportedCount}, but at most ${maximum}`;
   if (excessOf(wrong) > expired.length + answered.length) {
-    const text = `${fact}: it counts more callbacks than it has sent RPCs`;
-    return wrongCountProblem(wrong, text);
+    const text = "it counts more callbacks than it has sent RPCs";
+    return wrongCountProblem(wrong, fact, { text, mistake: "overcounts" });
   }
   if (expired.length === 0) {
     const sortedByReplyTime = answered.toSorted((a, b) =>
       firstReplyAt(a) - firstReplyAt(b)
     );
-    const text = `${fact}: answered RPCs are not removed`;
-    return keptCallbackProblem(wrong, sortedByReplyTime, text);
+    return keptCallbackProblem(wrong, sortedByReplyTime, fact, {
+      text: "answered RPCs are not removed",
+      mistake: "keeps-answered",
+    });
   }
   // Answered RPCs remain suspects if they alone could make up the excess, and no
   // count proves that replies remove callbacks.
   const mayKeepAnswered = excessOf(wrong) <= answered.length &&
     !counts.some(showsRemovalByReply);
   if (mayKeepAnswered) {
-    const text = `${fact}: it keeps answered or expired callbacks`;
-    return wrongCountProblem(wrong, text);
+    const text = "it keeps answered or expired callbacks";
+    return wrongCountProblem(wrong, fact, { text });
   }
   return explainOverdueCallbacks(counts);
 }
@@ -101,10 +110,13 @@ function explainOverdueCallbacks(counts: NonEmpty<CallbackCount>): Problem {
   const last = lastItem(counts);
   const worst = counts.reduce((a, b) => excessOf(b) > excessOf(a) ? b : a);
   const tooLate = "expired callbacks are removed too late";
-  if (!isTooHigh(last)) return overdueProblem(worst, tooLate);
+  const mistake = "reaps-late";
+  if (!isTooHigh(last)) {
+    return overdueProblem(worst, { text: tooLate, mistake });
+  }
   const stopped = describeStoppedReaper(counts);
   if (stopped !== undefined) return overdueProblem(last, stopped);
-  return overdueProblem(worst, `${tooLate}, or not at all`);
+  return overdueProblem(worst, { text: `${tooLate}, or not at all`, mistake });
 }
 
 /**
@@ -113,7 +125,7 @@ function explainOverdueCallbacks(counts: NonEmpty<CallbackCount>): Problem {
  */
 function describeStoppedReaper(
   counts: NonEmpty<CallbackCount>,
-): string | undefined {
+): Reason | undefined {
   const last = lastItem(counts);
   const msUntilLast = ({ entry }: CallbackCount) =>
     last.entry.invokedAt - entry.completedAt;
@@ -121,8 +133,12 @@ function describeStoppedReaper(
     reportedCount >= expired.length
   );
   if (mayKeepAllExpired) {
-    const duration = formatSeconds(msUntilLast(counts[0]));
-    return `expired callbacks are never removed, or only after more than ${duration}`;
+    const duration = formatAge(msUntilLast(counts[0]));
+    return {
+      text:
+        `expired callbacks are never removed, or only after more than ${duration}`,
+      mistake: "never-reaps",
+    };
   }
   const finalReapedCount = countReaped(last);
   // The reaper has been idle since its total first reached the final value.
@@ -130,8 +146,12 @@ function describeStoppedReaper(
     countReaped(count) >= finalReapedCount
   );
   if (idleSince && msUntilLast(idleSince) > STOPPED_REAPER_THRESHOLD_MS) {
-    const duration = formatSeconds(msUntilLast(idleSince));
-    return `reaping has stopped, as far as the test can see: it removed none in the last ${duration}`;
+    const duration = formatAge(msUntilLast(idleSince));
+    return {
+      text:
+        `reaping has stopped, as far as the test can see: it removed none in the last ${duration}`,
+      mistake: "stops-reaping",
+    };
   }
   return undefined;
 }
@@ -146,25 +166,41 @@ function guessLowCountReason(
   wrong: CallbackCount,
   counts: readonly CallbackCount[],
   rpcs: readonly Rpc[],
-): string {
+): Reason {
   if (counts.every(({ reportedCount }) => reportedCount === 0)) {
-    return "callbacks are not registered, or are removed at once";
+    return {
+      text: "callbacks are not registered, or are removed at once",
+      mistake: "unregistered",
+    };
   }
   const lowCounts = counts.filter(isTooLow);
   if (lowCounts.every(omitsOwnCallback)) {
-    return "'pending' must include the callback that the request has registered";
+    return {
+      text:
+        "'pending' must include the callback that the request has registered",
+      mistake: "omits-own",
+    };
   }
   const ageMs = Math.min(...lowCounts.map(ageOfYoungestMissing));
-  const hadExtraReply = rpcs.some((rpc) =>
+  const withExtraReply = rpcs.filter((rpc) =>
     hasExtraReplyBefore(rpc, wrong.entry.completedAt)
   );
+  const missingCount = wrong.certainlyPending.length - wrong.reportedCount;
   // A timeout this short would have caused a low count before any extra reply. If
-  // the first low count follows such a reply, the reply is the likelier cause.
-  if (hadExtraReply && ageMs < CLEARLY_EARLY_MS) {
-    return "a late or repeated reply lowers the count, although its callback has gone";
+  // the first low count follows enough such replies, they are the likelier cause.
+  if (withExtraReply.length >= missingCount && ageMs < CLEARLY_EARLY_MS) {
+    return {
+      text:
+        "a late or repeated reply lowers the count, although its callback has gone",
+      mistake: "extra-reply",
+    };
   }
-  const age = formatSeconds(Math.max(ageMs, MIN_SHOWN_AGE_MS));
-  return `a callback was removed after ${age} or less, but none may expire before 2.0 s`;
+  const age = formatAge(Math.max(ageMs, MIN_SHOWN_AGE_MS));
+  return {
+    text:
+      `a callback was removed after ${age} or less, but none may expire before 2.0 s`,
+    mistake: "expires-early",
+  };
 }
 
 /**
@@ -203,10 +239,17 @@ function hasExtraReplyBefore(
   return hasRepeatedReply || replyTimes.some((at) => at > earliestExpiry);
 }
 
-function wrongCountProblem(count: CallbackCount, text: string): Problem {
+function wrongCountProblem(
+  count: CallbackCount,
+  fact: string,
+  { text, ...facts }: Reason,
+): Problem {
   const { entry, reportedCount, certainlyPending, maxPendingCount } = count;
   const values = [reportedCount, certainlyPending.length, maxPendingCount];
-  return problem("wrong-value", [entry], text, { values });
+  return problem("wrong-value", [entry], `${fact}: ${text}`, {
+    values,
+    ...facts,
+  });
 }
 
 /**
@@ -220,18 +263,23 @@ function wrongCountProblem(count: CallbackCount, text: string): Problem {
 function keptCallbackProblem(
   count: CallbackCount,
   overdue: readonly Rpc[],
-  text: string,
+  fact: string,
+  reason: Reason,
 ): Problem {
   const removedCount = Math.max(0, overdue.length - excessOf(count));
   const keys = overdue.slice(0, removedCount + 1).map(({ msgId }) => msgId);
-  return { ...wrongCountProblem(count, text), kind: "kept-callback", keys };
+  return {
+    ...wrongCountProblem(count, fact, reason),
+    kind: "kept-callback",
+    keys,
+  };
 }
 
-function overdueProblem(count: CallbackCount, reason: string): Problem {
+function overdueProblem(count: CallbackCount, reason: Reason): Problem {
   const subject = countWithVerb(excessOf(count), "callback");
-  const age = formatSeconds(MAX_LIFETIME_MS);
-  const text = `${subject} still pending after ${age}: ${reason}`;
-  return keptCallbackProblem(count, count.expired, text);
+  const age = formatAge(MAX_LIFETIME_MS);
+  const fact = `${subject} still pending after ${age}`;
+  return keptCallbackProblem(count, count.expired, fact, reason);
 }
 
 function describePending(count: number): string {
@@ -241,8 +289,4 @@ function describePending(count: number): string {
 /** Returns, for example, "1 RPC is" or "2 RPCs are". */
 function countWithVerb(count: number, noun: string): string {
   return `${plural(count, noun)} ${count === 1 ? "is" : "are"}`;
-}
-
-function formatSeconds(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
 }

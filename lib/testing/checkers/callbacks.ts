@@ -8,6 +8,13 @@ import { ErrorCode } from "../../util/errors.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
 import {
+  findMissingCall,
+  findWrongCall,
+  joinEvents,
+  listDueRpcs,
+  wasAnsweredInTime,
+} from "./callback_calls.ts";
+import {
   type CallbackCount,
   classifyRpcs,
   CLEARLY_EARLY_MS,
@@ -17,8 +24,20 @@ import {
   type SeenRpc,
   showsRemovalByReply,
 } from "./callback_counts.ts";
+import type { CallbackEvent } from "./callback_events.ts";
 import { findWrongCount } from "./callback_mistakes.ts";
-import { type Problem, problem, toFindings, undecided } from "./finding.ts";
+import {
+  checkIdleReaping,
+  checkReportedNumber,
+  checkTimestamps,
+} from "./callback_upkeep.ts";
+import {
+  type Problem,
+  problem,
+  toFailures,
+  toFindings,
+  undecided,
+} from "./finding.ts";
 import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
 
 /**
@@ -60,35 +79,93 @@ function wasAnsweredRepeatedly(rpc: Rpc): boolean {
   return rpc.repliedAt.length > 1;
 }
 
+/** The record of one node. */
+interface NodeRecord {
+  entries: readonly HistoryEntry[];
+  fires: readonly HistoryEntry[];
+  rpcs: readonly Rpc[];
+  counts: CallbackCount[];
+}
+
 /**
  * Reports at most one mistake per node, and then the cases that the run didn't cover.
- * A failed request takes precedence over a wrong RPC, and that over a wrong count.
+ * A failed request takes precedence over a wrong RPC, that over a wrong count, and
+ * that over a mistake inside a node.
  *
  * @param seenRpcs The RPCs that reached their target.
  * @param graceMs The extra time that a node gets to remove a callback.
+ * @param events The events inside the nodes, if Gyre can see them.
  */
 export function checkCallbacks(
   history: readonly HistoryEntry[],
   seenRpcs: RpcsByEcho,
   nodeIds: readonly string[],
   graceMs = 0,
+  events: readonly CallbackEvent[] = [],
 ): Finding[] {
-  const problems: Problem[] = [];
-  const countsByNode: CallbackCount[][] = [];
-  for (const entries of groupBy(history, ({ node }) => node).values()) {
+  const nodes = splitByNode(history, seenRpcs, graceMs);
+  const problems = nodes.flatMap(({ entries, fires, rpcs, counts }) => {
+    const mistake = findFailedRequest(entries) ?? findWrongRpc(fires, seenRpcs);
+    if (mistake) return mistake;
+    return isNonEmpty(counts) ? findWrongCount(counts, rpcs) ?? [] : [];
+  });
+  const insideNodes = problems.length > 0
+    ? []
+    : nodes.flatMap((node) => checkInsideNode(node, events, graceMs));
+  return [
+    ...toFindings("callbacks", problems, `${seenRpcs.size} RPCs`),
+    ...insideNodes,
+    ...checkCoverage(nodes.flatMap(({ counts }) => counts), nodeIds),
+  ];
+}
+
+/** Checks the requirements that the exercise states too loosely for a failure. */
+export function checkReaperHabits(
+  history: readonly HistoryEntry[],
+  seenRpcs: RpcsByEcho,
+  graceMs = 0,
+  events: readonly CallbackEvent[] = [],
+): Finding[] {
+  const whileIdle = splitByNode(history, seenRpcs, graceMs).flatMap((
+    { entries, rpcs },
+  ) => checkIdleReaping(joinEvents(rpcs, events), rpcs, entries, graceMs));
+  return [...checkReportedNumber(events), ...whileIdle];
+}
+
+function splitByNode(
+  history: readonly HistoryEntry[],
+  seenRpcs: RpcsByEcho,
+  graceMs: number,
+): NodeRecord[] {
+  return [...groupBy(history, ({ node }) => node).values()].map((entries) => {
     const fires = entries.filter(({ f }) => f === "fire");
     const rpcs = matchRpcs(fires, seenRpcs);
     const counts = entries.filter(({ status }) => status === "ok")
       .map((entry) => classifyRpcs(entry, rpcs, graceMs));
-    countsByNode.push(counts);
+    return { entries, fires, rpcs, counts };
+  });
+}
 
-    let mistake = findFailedRequest(entries) ?? findWrongRpc(fires, seenRpcs);
-    if (isNonEmpty(counts)) mistake ??= findWrongCount(counts, rpcs);
-    if (mistake) problems.push(mistake);
-  }
+/**
+ * Checks the calls and the timestamps of a node whose counts are right. The calls
+ * pass only if Gyre has seen all of them, after replies and after timeouts.
+ */
+function checkInsideNode(
+  { entries, rpcs, counts }: NodeRecord,
+  events: readonly CallbackEvent[],
+  graceMs: number,
+): Finding[] {
+  const watched = joinEvents(rpcs, events);
+  const due = listDueRpcs(watched, counts, graceMs);
+  const mistake = findWrongCall(watched) ?? findMissingCall(due, events);
+  if (mistake) return toFailures("calls", [mistake]);
+  const called = watched.filter(({ calls }) => calls.length > 0);
+  const isProven = called.length === rpcs.length &&
+    called.some(wasAnsweredInTime) &&
+    called.some(({ repliedAt }) => repliedAt.length === 0);
   return [
-    ...toFindings("callbacks", problems, `${seenRpcs.size} RPCs`),
-    ...checkCoverage(countsByNode.flat(), nodeIds),
+    ...isProven ? toFindings("calls", [], `${called.length} callbacks`) : [],
+    ...checkTimestamps(watched, entries, graceMs),
   ];
 }
 
@@ -169,12 +246,12 @@ function findWrongRpc(
     if (rpc === undefined) {
       const text =
         `${fire.node} acknowledged send_fire_forget, but never sent the payload to its target`;
-      return problem("missing-values", [fire], text);
+      return problem("missing-values", [fire], text, { mistake: "unsent" });
     }
     if (rpc.msgId === undefined || usedMsgIds.has(rpc.msgId)) {
       const text =
         `${fire.node} sent an RPC without a msg_id of its own, so no reply can find its callback`;
-      return problem("wrong-value", [fire], text);
+      return problem("wrong-value", [fire], text, { mistake: "no-msg-id" });
     }
     usedMsgIds.add(rpc.msgId);
   }

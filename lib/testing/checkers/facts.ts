@@ -11,6 +11,9 @@
  * - `missing-values`: a result lacks `values`, which clients had added.
  * - `kept-callback`: a node still counts RPC callbacks that it should have removed.
  *   `keys` holds the `msg_id`s of the suspect RPCs, at least one of which leaked.
+ * - `kept-timestamp`: a node keeps the timestamps of callbacks that it has removed.
+ * - `wrong-call`: a node did not call a callback exactly once, at the right time and
+ *   with the right argument. `keys` holds the `msg_id` of its RPC.
  * - `unsent-value`: a result has a value that no client had stored.
  * - `duplicate`: a value, id or offset occurs twice.
  * - `stale-read`: a node returned something older than it had confirmed or returned before.
@@ -43,6 +46,8 @@ export type FindingKind =
   | "wrong-sum"
   | "missing-values"
   | "kept-callback"
+  | "kept-timestamp"
+  | "wrong-call"
   | "unsent-value"
   | "duplicate"
   | "stale-read"
@@ -66,6 +71,42 @@ export type FindingKind =
   | "unknown-receiver"
   | "misread-output"
   | "invalid-output";
+
+/** A mistake in a solution of the callback exercise. Later versions may add more. */
+export type CallbackMistake =
+  // The RPCs show these.
+  | "unsent"
+  | "no-msg-id"
+  // The counts of pending callbacks show these.
+  | "unregistered"
+  | "omits-own"
+  | "overcounts"
+  | "extra-reply"
+  | "expires-early"
+  | "keeps-answered"
+  | "never-reaps"
+  | "stops-reaping"
+  | "reaps-late"
+  // Only the events inside a node show these.
+  | "uncalled-on-timeout"
+  | "uncalled-on-reply"
+  | "uncalled-on-late-reply"
+  | "called-twice"
+  | "called-early"
+  | "wrong-argument"
+  | "keeps-timestamps"
+  | "wrong-number"
+  | "reaps-on-input";
+
+/** A line of a node's source. */
+export interface SourceLine {
+  /** The absolute path of the file. */
+  file: string;
+  /** The number of the line, from 1. */
+  line: number;
+  /** The name of the function. */
+  name: string;
+}
 
 /**
  * The kind of a problem, and the nodes, operations and data involved. Custom
@@ -97,4 +138,8 @@ export interface Facts {
    * operation.
    */
   detail?: string;
+  /** The likely mistake, in the callback exercise. */
+  mistake?: CallbackMistake;
+  /** The lines that called a callback, or the method that should have called it. */
+  places?: readonly SourceLine[];
 }

@@ -2,6 +2,7 @@
  * The workload interface of `gyre test`, and helpers that its implementations
  * share.
  */
+import type { CallbackEvent } from "../checkers/callback_events.ts";
 import type { ConsistencyModel } from "../checkers/consistency.ts";
 import type { Finding, HistoryEntry, Operation } from "../checkers/history.ts";
 import { finalReads } from "../checkers/reads.ts";
@@ -34,11 +35,15 @@ export interface WorkloadOptions {
    * logs to a kafka client.
    */
   isShort?: boolean;
+  /** Whether many replies to a node's RPCs come while their callbacks expire. */
+  aimsAtReaper?: boolean;
   /**
    * Returns how long Gyre may have delayed a node by pausing its threads, in
    * ms. Deadline checks add this time as a tolerance.
    */
   pauseToleranceMs?: () => number;
+  /** Returns what the nodes have done with their callbacks, as far as Gyre can see. */
+  callbackEvents?: (() => readonly CallbackEvent[]) | undefined;
 }
 
 /** A sample case: fixed input for a fresh process, and the expected output. */
@@ -101,6 +106,14 @@ export interface LeakLoad {
  */
 export type MissingEvidence = "no-write" | "no-read" | "one-id" | "no-rules";
 
+/** Descriptions of the things that a pass has not checked, by importance. */
+export interface Unchecked {
+  /** These matter more than the general limits of a command. */
+  major: readonly string[];
+  /** These matter less. */
+  minor: readonly string[];
+}
+
 /**
  * The workload of a single test run. Unlike a plain `Workload`, it may be
  * stateful.
@@ -136,8 +149,15 @@ export interface TestWorkload extends Workload {
    * history.
    */
   checkBeyondMaelstrom?(history: readonly HistoryEntry[]): Finding[];
-  /** Says what a valid history shows, such as "all 7 ids are different". */
-  summary(history: readonly HistoryEntry[]): string;
+  /**
+   * Says what a valid history shows, such as "all 7 ids are different".
+   *
+   * @param checks The names of the checks that the run had evidence for.
+   */
+  summary(
+    history: readonly HistoryEntry[],
+    checks?: ReadonlySet<string>,
+  ): string;
   /**
    * Returns the reason why a valid history proves little, if there is one. It
    * replaces the summary.
@@ -145,10 +165,10 @@ export interface TestWorkload extends Workload {
   missingEvidence?(
     history: readonly HistoryEntry[],
   ): MissingEvidence | undefined;
-  /** Descriptions of the requirements that no Gyre command verifies. */
-  unchecked?: readonly string[];
   /** Whether a correct node replies without waiting for anything, such as a peer or a store. */
   repliesAtOnce?: boolean;
+  /** Returns the requirements that a pass has not verified, if it had these checks. */
+  listUnchecked?(checks: ReadonlySet<string>): Unchecked;
   /** Whether a test measures how long values take to reach all nodes. */
   hasStableLatencies?: boolean;
   /** The request types that may fail every time without failing the test. */

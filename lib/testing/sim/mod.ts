@@ -88,7 +88,12 @@ export type {
 } from "../explain/messages/message.ts";
 export { describeCause } from "../explain/causes/rules.ts";
 export type { TracedBody, TraceEvent } from "../trace/event.ts";
-export type { Facts, FindingKind } from "../checkers/facts.ts";
+export type {
+  CallbackMistake,
+  Facts,
+  FindingKind,
+  SourceLine,
+} from "../checkers/facts.ts";
 export { type Invariant, INVARIANTS } from "../checkers/oracle_world.ts";
 export type {
   AskIntervention,

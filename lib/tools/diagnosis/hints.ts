@@ -12,6 +12,7 @@ import { exitHints } from "../runner/samples/words.ts";
 import type { Case } from "./case.ts";
 import { causeHint, mistakeNotes } from "./notes.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
+import { CALLBACK_FIXES } from "./words/callback_fixes.ts";
 import { hint, type Note } from "./words/note.ts";
 import { describeRejections } from "./words/problem_words.ts";
 
@@ -106,7 +107,9 @@ export function checkHints(
 ): Note[] {
   const byCheck = groupBy(problems, ({ check }) => check);
   return [...byCheck].flatMap(([check, [firstProblem]]) => {
-    const lines = (firstProblem.text + suffix).split("\n");
+    const { text, mistake } = firstProblem;
+    const fix = mistake ? `. Fix: ${CALLBACK_FIXES[mistake]}` : "";
+    const lines = (text + fix + suffix).split("\n");
     return hint("strict-check", lines).map((note) => ({ ...note, check }));
   });
 }

@@ -38,7 +38,7 @@ export function verdictLines(
   mayQuote?: (site: Site) => boolean,
 ): Statement[] {
   // Only a workload's requirements make the list of unchecked bugs long.
-  const isComplete = options.isVerbose || !options.load.unchecked?.length;
+  const isComplete = options.isVerbose || !options.load.listUnchecked;
   const fixFile = join(store, FIX_FILE);
   const { headline, statements } = describeResult(result, options, fixFile);
   return [

@@ -176,3 +176,8 @@ export interface NodeCrash extends ThreadError {
   /** The lines that the node may have been handling, in the order of their arrival. */
   lastInputs?: readonly string[];
 }
+
+/** Returns the names of the checks that a test had evidence for. */
+export function listChecks({ findings, hints }: TestResult): Set<string> {
+  return new Set([...findings, ...hints].map(({ check }) => check));
+}

@@ -15,6 +15,7 @@ import {
   type TestTime,
 } from "../process/machine.ts";
 import { readNodeFiles } from "../process/node_files.ts";
+import { watchCallbacks } from "./callback_watch.ts";
 import { combineOutcomes, findHints } from "./conclusion.ts";
 import { CutShort, NoVerdict, TestFailure } from "./early_end.ts";
 import {
@@ -146,7 +147,11 @@ export class TestRun {
     this.#time = machine.time;
     this.#output = output;
     this.#earlyEnd.promise.catch(() => {}); // it may reject while nothing awaits it
-    this.#workload = createWorkload(options.workload, options);
+    const callbacks = watchCallbacks(options, machine);
+    this.#workload = createWorkload(options.workload, {
+      ...options,
+      callbackEvents: callbacks?.read,
+    });
     this.#nemesis = this.#createNemesis();
     this.#traffic = this.#createTraffic();
     this.#network = this.#traffic.network;
@@ -154,6 +159,7 @@ export class TestRun {
       ...output,
       machine,
       network: this.#network,
+      probeOf: () => callbacks?.probe,
       failed: (text) => this.cancel(text),
       unsupported: (text) => {
         this.#isUnsupported = true;

@@ -2,6 +2,7 @@
  * Writes the verdict of a search in which all seeds passed, with its
  * reservations: the reasons why the pass proves less than it seems to.
  */
+import type { Unchecked } from "../../testing/maelstrom/test_workload.ts";
 import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { plural } from "../../util/plural.ts";
@@ -65,16 +66,17 @@ export function describePass(search: PassedSearch): Pass {
   const reservations = listReservations(facts);
   const requirements = listUncheckedRequirements(search);
   const blindSpots = [
-    ...requirements,
+    ...requirements?.major ?? [],
     ...listMissingFaults(search),
     ...listBlindSpots(search),
+    ...requirements?.minor ?? [],
   ];
   const verdict = describeVerdict(search, reservations);
   const opening = [...listLimits(search, facts), ...hints];
   if (search.seeds.exercised.cutsNothing) opening.push(NOTHING_CUT);
   if (blindSpots.length > 0) {
     // Only a workload's requirements make the list long.
-    const text = requirements.length > 0
+    const text = requirements
       ? abridgeUnchecked(blindSpots, search.plan.isVerbose)
       : joinWithAnd(blindSpots);
     opening.push(uncheckedNote(text, ["leaks"]));
@@ -163,11 +165,13 @@ function listMissingFaults(
   return [`partitions (${reason}: add --nemesis partition)`];
 }
 
-/** Returns the requirements of the workload that no run can check, by importance. */
+/** Returns the requirements of the workload that no seed has checked, if it lists any. */
 function listUncheckedRequirements(
-  { last: { options } }: PassedSearch,
-): readonly string[] {
-  return WORKLOADS[options.workload]?.create(options).unchecked ?? [];
+  { last: { options }, seeds }: PassedSearch,
+): Unchecked | undefined {
+  return WORKLOADS[options.workload]?.create(options).listUnchecked?.(
+    seeds.checks,
+  );
 }
 
 function listBlindSpots(

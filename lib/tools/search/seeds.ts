@@ -26,7 +26,7 @@ import { checkHints, listCautions } from "../diagnosis/hints.ts";
 import type { Note } from "../diagnosis/words/note.ts";
 import type { Coverage } from "../languages/runtime.ts";
 import { Exercised } from "../runner/exercised.ts";
-import type { TestResult } from "../runner/result.ts";
+import { listChecks, type TestResult } from "../runner/result.ts";
 import { classifySplit, type Split } from "../runner/splits.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
 import { joinCoverage } from "./blind_spots.ts";
@@ -78,6 +78,8 @@ export class Seeds {
   withoutWrites = 0;
   /** The number of seeds that broke no check, but had a data race. */
   onlyRaced = 0;
+  /** The names of the checks that any unbroken seed had evidence for. */
+  readonly checks: Set<string> = new Set();
   /** For each kind of hint, the hint from the lowest seed. */
   readonly hints: Map<string, Pick<Note, "text" | "rows"> & { seed: number }> =
     new Map();
@@ -303,6 +305,7 @@ export class Seeds {
   #addToTotals({ result, options }: Played): void {
     this.coverage = joinCoverage([this.coverage, ...result.coverage ?? []]);
     this.exercised.add(result);
+    for (const check of listChecks(result)) this.checks.add(check);
     this.requests.sent += result.history.length;
     this.requests.ok += result.history.filter(isOk).length;
     this.errorReplies = joinErrorReplies([

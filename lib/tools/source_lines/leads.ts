@@ -77,7 +77,9 @@ export function findLeads(run: Failed): Lead[] {
 
 /** Leads to the background work if the check of callbacks has failed, because a timer must remove expired ones. */
 function reaperLeads({ problem }: Failed): Lead[] {
-  return isFromCheck(problem, "callbacks") ? ["background"] : [];
+  return isFromCheck(problem, "callbacks", "calls", "timestamps")
+    ? ["background"]
+    : [];
 }
 
 /** Leads to the code that wrote and spread the data, if a wrong reply only repeats its node's input. */

@@ -171,14 +171,17 @@ export class Observation {
     const reportFolder = this.#reportFolder(this.#processes.length);
     this.#processes.push(process);
     mkdirSync(reportFolder);
-    const probe = {
-      variables: (env: Variables) => this.#addVariables(env, reportFolder),
-      takes: () => false, // reports go to files, so all of stderr is the log
+    // The observers' modules come first, because they include those of the run.
+    const variables = (env: Variables) => {
+      const withObservers = this.#addVariables(env, reportFolder);
+      return usual.probe?.variables(withObservers) ?? withObservers;
     };
+    // The observers' reports go to files, and not to stderr.
+    const takes = (line: string) => usual.probe?.takes(line) ?? false;
     const observed = {
       ...usual,
       reports: reportFolder,
-      probe: this.#hasInnerObservers ? probe : undefined,
+      probe: this.#hasInnerObservers ? { variables, takes } : usual.probe,
       onLine: (text: string) => {
         // The processes for a workload's sample cases are not on the network.
         if (usual.node !== undefined) this.#printed.push({ process, text });

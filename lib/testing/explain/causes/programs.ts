@@ -12,6 +12,7 @@ import { findRoundedId } from "../detectors/rounding.ts";
 import { findUnsyncedRead } from "../detectors/stores/unsynced_read.ts";
 import { findProgramFlood } from "../detectors/storm.ts";
 import { findUselessReply } from "../detectors/useless_reply.ts";
+import { findCalledRpc } from "../detectors/wrong_call.ts";
 import { MAX_BODY_LENGTH } from "../evidence_lines.ts";
 import { at, formatType, formatValue, say } from "../phrases.ts";
 import { FLOOD_RULES } from "./floods.ts";
@@ -67,6 +68,22 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
       };
       return mark(cause.messages[0], "kept", { label });
     },
+  },
+  "wrong-call": {
+    ...OBSERVATION_DEFAULTS,
+    find: findCalledRpc,
+    hides: [...REPLY_DEFAULTS.hides, "late-input"],
+    // The problem itself describes the call, so this rule only shows its RPC.
+    label: undefined,
+    sourceToShow: "senders",
+    describe: ({ messages: [rpc] }) => [
+      `the callback belongs to the RPC with the 'msg_id' ${
+        formatValue(rpc.body.msg_id)
+      }`,
+    ],
+    marks: (
+      { messages: [rpc, reply] },
+    ) => [...mark(rpc, "evidence"), ...mark(reply, "evidence")],
   },
   "wrong-id": {
     ...REPLY_DEFAULTS,

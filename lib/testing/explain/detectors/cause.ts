@@ -2,6 +2,7 @@
  * The causes that detectors find in a run, and their remedies. They are plain
  * data; the rules in `../causes/` put them into words.
  */
+import type { CallbackMistake } from "../../checkers/facts.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { TracedFault, TracedMessage } from "../messages/message.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
@@ -172,6 +173,14 @@ export interface KeptCallback extends Evidence {
   isCertain: boolean;
 }
 
+/** The node called the callback of an RPC wrongly, or not at all. */
+export interface WrongCall extends Evidence {
+  kind: "wrong-call";
+  messages:
+    | readonly [rpc: TracedMessage]
+    | readonly [rpc: TracedMessage, reply: TracedMessage];
+}
+
 /** The node crashed on a message that has no `type`. */
 export interface MissingType extends Evidence {
   kind: "no-type";
@@ -205,6 +214,7 @@ export type ProgramCause =
   | UnfinishedLine
   | LateInput
   | KeptCallback
+  | WrongCall
   | MissingType
   | ReusedId
   | RoundedId
@@ -320,6 +330,8 @@ export type Remedy =
   | { kind: "handle-reply"; type: string }
   /** A reply's `src` or `dest` is wrong. */
   | { kind: "swap-addresses" }
+  /** The check of the callback exercise has found this mistake. */
+  | { kind: "mend-reaper"; mistake: CallbackMistake }
   /** A node crashed on a message without a type. */
   | { kind: "add-type" }
   /** A reply appeared only when the program's stdin was closed. */

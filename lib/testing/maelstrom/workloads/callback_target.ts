@@ -5,6 +5,7 @@ import { Random } from "../../../util/random.ts";
 import type { Scheduler } from "../../../util/scheduler.ts";
 import {
   MAX_LIFETIME_MS,
+  MIN_LIFETIME_MS,
   type SeenRpc,
 } from "../../checkers/callback_counts.ts";
 import type { SimulatedPeer } from "../test_workload.ts";
@@ -19,6 +20,14 @@ const DUPLICATE_REPLY: ReplySchedule = [0, 100];
 const LATE_REPLY: ReplySchedule = [MAX_LIFETIME_MS + 100];
 const BASIC_SCHEDULES = [NO_REPLY, IMMEDIATE_REPLY, SLOW_REPLY];
 const ALL_SCHEDULES = [...BASIC_SCHEDULES, DUPLICATE_REPLY, LATE_REPLY];
+
+/** The share of the RPCs whose reply is aimed at the reaper, in a run that aims. */
+const AIMED_SHARE = 0.7;
+/**
+ * An aimed reply comes within this time after the deadline. That covers one round of
+ * a reaper that scans every 500 ms, as the exercise suggests.
+ */
+const AIMED_SPREAD_MS = 600;
 
 /**
  * The length of the initial phase, which has no duplicate or late replies, so that
@@ -44,7 +53,7 @@ const REFUSAL = {
  */
 const MIN_NODE_NUMBER = 3;
 
-/** Answers `echo` promptly, slowly, twice, too late or never, and records what it did. */
+/** Answers `echo` promptly, slowly, twice, at its deadline, too late or never, and records what it did. */
 export class CallbackTarget implements SimulatedPeer {
   readonly id: string;
   /**
@@ -54,17 +63,23 @@ export class CallbackTarget implements SimulatedPeer {
   readonly rpcs = new Map<unknown, SeenRpc>();
   readonly #random: Random;
   readonly #rpcCountByNode = new Map<string, number>();
+  readonly #aimsAtReaper: boolean;
   #firstRpcAtMs: number | undefined;
 
   /**
    * @param nodeIds The nodes under test. The target picks an id that none of them
    * uses.
    */
-  constructor(nodeIds: readonly string[], seed: number) {
+  constructor(
+    nodeIds: readonly string[],
+    seed: number,
+    { aimsAtReaper = false } = {},
+  ) {
     let nodeNumber = Math.max(MIN_NODE_NUMBER, nodeIds.length + 1);
     while (nodeIds.includes(`n${nodeNumber}`)) nodeNumber++;
     this.id = `n${nodeNumber}`;
     this.#random = new Random(seed, "target");
+    this.#aimsAtReaper = aimsAtReaper;
   }
 
   /**
@@ -78,16 +93,16 @@ export class CallbackTarget implements SimulatedPeer {
   ): void {
     const { type, echo, msg_id: msgId } = body;
     if (type !== "echo" || this.rpcs.has(echo)) return;
-    const rpc: SeenRpc = { msgId, repliedAt: [] };
-    this.rpcs.set(echo, rpc);
     const rpcIndex = this.#rpcCountByNode.get(src) ?? 0;
     this.#rpcCountByNode.set(src, rpcIndex + 1);
+    const isRefused = rpcIndex % REFUSAL_PERIOD === REFUSAL_INDEX;
+    const rpc: SeenRpc = { msgId, repliedAt: [], isRefused };
+    this.rpcs.set(echo, rpc);
     const nowMs = scheduler.nowUs() / 1000;
     this.#firstRpcAtMs ??= nowMs;
     const schedule = this.#chooseSchedule(rpcIndex, nowMs - this.#firstRpcAtMs);
     if (msgId === undefined) return; // the sender expects no reply
 
-    const isRefused = rpcIndex % REFUSAL_PERIOD === REFUSAL_INDEX;
     const reply = isRefused ? REFUSAL : { type: "echo_ok", echo };
     for (const delayMs of schedule) {
       scheduler.schedule(scheduler.nowUs() + delayMs * 1000, () => {
@@ -106,10 +121,23 @@ export class CallbackTarget implements SimulatedPeer {
    * node. `elapsedMs` is the time since the first RPC from any node.
    */
   #chooseSchedule(rpcIndex: number, elapsedMs: number): ReplySchedule {
-    const isInitialPhase = elapsedMs < INITIAL_PHASE_MS;
-    const schedules = isInitialPhase ? BASIC_SCHEDULES : ALL_SCHEDULES;
     // A node's first RPCs use each basic schedule once, so that even a short test
     // covers all three.
-    return BASIC_SCHEDULES[rpcIndex] ?? this.#random.pick(schedules);
+    const basic = BASIC_SCHEDULES[rpcIndex];
+    if (basic) return basic;
+    if (this.#aimsAtReaper && this.#random.chance(AIMED_SHARE)) {
+      return [this.#drawAimedDelayMs()];
+    }
+    const isInitialPhase = elapsedMs < INITIAL_PHASE_MS;
+    return this.#random.pick(isInitialPhase ? BASIC_SCHEDULES : ALL_SCHEDULES);
+  }
+
+  /**
+   * Draws a delay just after the deadline. Short delays are more likely, so that
+   * they also meet a reaper that acts at once, such as a timer for each RPC.
+   */
+  #drawAimedDelayMs(): number {
+    const fraction = this.#random.fraction() ** 2;
+    return MIN_LIFETIME_MS + Math.round(fraction * AIMED_SPREAD_MS);
   }
 }

@@ -6,7 +6,8 @@
 import type { SendBody } from "../../../core/node/node.ts";
 import { plural } from "../../../util/plural.ts";
 import { MAX_LIFETIME_MS } from "../../checkers/callback_counts.ts";
-import { checkCallbacks } from "../../checkers/callbacks.ts";
+import { checkCallbacks, checkReaperHabits } from "../../checkers/callbacks.ts";
+import type { CheckName } from "../../checkers/check_name.ts";
 import { checkEcho } from "../../checkers/echo.ts";
 import type {
   Finding,
@@ -36,16 +37,25 @@ const SUPPORTED_RPC_SHARE = 0.8;
  */
 const RECOVERY_MARGIN_MS = 10;
 
-/**
- * The requirements of the callback exercise that can't be verified from pending
- * counts.
- */
-const UNCHECKED_REQUIREMENTS = [
-  "whether an expired callback is called with a timeout error",
-  "whether an answered one is called",
-  "whether the node reports how many it reaped",
+/** The requirements that only the events inside a node can verify, with their checks. */
+const INNER_REQUIREMENTS: readonly { check: CheckName; text: string }[] = [
+  {
+    check: "calls",
+    text:
+      "whether each callback is called exactly once (Gyre sees that only for a function passed to Python's async_rpc(self, dest, body, callback))",
+  },
+  {
+    check: "reported-number",
+    text: "whether the node reports how many it reaped",
+  },
+  {
+    check: "idle-reaping",
+    text: "whether the node also reaps while it is idle",
+  },
+];
+/** The details that the exercise leaves open. */
+const OPEN_DETAILS = [
   "when a callback goes between 2 and 3 s",
-  "whether the node also reaps while it is idle",
   "the reaper's CPU time",
   "a wall clock that jumps",
   "unknown or malformed requests",
@@ -148,9 +158,10 @@ export const CALLBACKS_FLAGS = {
  * the RPCs.
  */
 export function callbacksTest(
-  { nodeIds, pauseToleranceMs, seed }: WorkloadOptions,
+  { nodeIds, pauseToleranceMs, callbackEvents, seed, aimsAtReaper = false }:
+    WorkloadOptions,
 ): TestWorkload {
-  const target = new CallbackTarget(nodeIds, seed);
+  const target = new CallbackTarget(nodeIds, seed, { aimsAtReaper });
   // The payload carries the operation's index, which links the RPC to the history.
   const fire = (index: number): Operation => ({
     f: "fire",
@@ -158,6 +169,8 @@ export function callbacksTest(
   });
   const mayBeInFlight = ({ f, index, status }: HistoryEntry) =>
     f === "fire" && status !== "fail" && !target.rpcs.has(index);
+  // `check` finds these, because only then is the history on the target's clock.
+  let habits: Finding[] = [];
   return {
     ...callbacksWorkload,
     generate(random, index) {
@@ -179,23 +192,39 @@ export function callbacksTest(
       repeated: [fire(0)],
       maxCallbackLifetimeMs: MAX_LIFETIME_MS,
     },
-    unchecked: UNCHECKED_REQUIREMENTS,
+    listUnchecked: (checks) => ({
+      major: INNER_REQUIREMENTS
+        .filter(({ check }) => !checks.has(check))
+        .map(({ text }) => text),
+      minor: OPEN_DETAILS,
+    }),
     samples: callbackSamples(),
     // This is a getter because the tolerance can grow during the test.
     get recoveryMs() {
       return MAX_LIFETIME_MS + RECOVERY_MARGIN_MS + (pauseToleranceMs?.() ?? 0);
     },
     peer: target,
-    check: (history) =>
-      checkCallbacks(history, target.rpcs, nodeIds, pauseToleranceMs?.()),
+    check(history) {
+      const graceMs = pauseToleranceMs?.();
+      const events = callbackEvents?.();
+      habits = checkReaperHabits(history, target.rpcs, graceMs, events);
+      return [
+        ...checkCallbacks(history, target.rpcs, nodeIds, graceMs, events),
+        ...habits.filter(({ outcome }) => outcome === "pass"),
+      ];
+    },
+    checkBeyondMaelstrom: () => habits,
     isProvisional({ kind }, history) {
       const isFailedRequest = kind === "unavailable" || kind === "no-progress";
       // A count may include an RPC that the target has yet to see.
       return !isFailedRequest && history.some(mayBeInFlight);
     },
-    summary(history) {
+    summary(history, checks) {
       const rpcs = plural(countAcknowledged(history, "fire"), "RPC");
-      return `both sample cases match, the counts were right for ${rpcs}, and the count after the last deadline was 0`;
+      const calls = checks?.has("calls")
+        ? " each callback was called once,"
+        : "";
+      return `both sample cases match, the counts were right for ${rpcs},${calls} and the count after the last deadline was 0`;
     },
   };
 }

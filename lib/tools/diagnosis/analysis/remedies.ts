@@ -35,6 +35,8 @@ export function findRemedy(
     const [, replyType] = UNHANDLED_REPLY.exec(exit.text) ?? [];
     if (replyType) return remedyUnhandledReply(table, exit.node, replyType);
   }
+  const { mistake } = run.problem;
+  if (mistake && !exit) return { kind: "mend-reaper", mistake };
   if (waitedForPeer(result, table)) return { kind: "reply-first" };
   return remedyErrorReply(run);
 }

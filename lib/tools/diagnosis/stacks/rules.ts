@@ -13,6 +13,7 @@ import {
 import { FORGOTTEN_LOCK } from "./forgotten_lock.ts";
 import { STUCK_THREADS } from "./stuck_threads.ts";
 import { REPEAT_LINES } from "./repeat_lines.ts";
+import { CALLBACK_LINES } from "./callback_lines.ts";
 import { DATA_RACE } from "./data_race.ts";
 
 /**
@@ -24,6 +25,7 @@ export const STACK_RULES: readonly StackRule[] = [
   CRASH,
   UNCAUGHT_ERROR,
   LOGGED_ERROR,
+  CALLBACK_LINES,
   // The line that took a lock matters more than those that wait for it.
   FORGOTTEN_LOCK,
   STUCK_THREADS,

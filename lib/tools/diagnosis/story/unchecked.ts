@@ -1,6 +1,8 @@
 /** Lists the kinds of bugs that a valid run can't rule out. */
+import type { Unchecked } from "../../../testing/maelstrom/test_workload.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
+import { listChecks } from "../../runner/result.ts";
 import { addedArguments } from "../../runner/samples/words.ts";
 import type { EndedRun } from "../examine.ts";
 import { missedCases } from "../words/gap_words.ts";
@@ -11,12 +13,14 @@ import { abridgeUnchecked } from "../words/unchecked_words.ts";
 export function listUnchecked(ended: EndedRun): string[] {
   const { blindSpots = [], search } = ended;
   if (search) return ["other seeds (use --seeds)", ...blindSpots];
+  const requirements = listUncheckedRequirements(ended);
   return [
-    ...listUncheckedRequirements(ended),
+    ...requirements?.major ?? [],
     "rare orders of messages, as a test tries only one",
     "most races between threads",
     ...listMissingConditions(ended),
     "leaks",
+    ...requirements?.minor ?? [],
   ];
 }
 
@@ -28,29 +32,38 @@ export function listUnchecked(ended: EndedRun): string[] {
 export function uncheckedNotes(ended: EndedRun): Note[] {
   const { blindSpots = [], invocation } = ended;
   const requirements = listUncheckedRequirements(ended);
-  if (requirements.length === 0) {
+  if (requirements === undefined) {
     return blindSpots.length > 0
       ? [uncheckedNote(joinWithAnd(blindSpots), ["sim"])]
       : [];
   }
   const limits = [
-    ...requirements,
+    ...requirements.major,
     "races between messages, sleeps and threads",
-    "memory that the counts leave out, such as old timestamps",
+    "other memory that the node keeps",
+    ...requirements.minor,
   ];
   const text = abridgeUnchecked(limits, invocation.isVerbose);
   return [uncheckedNote(text, ["sim", "leaks"])];
 }
 
-/** Returns the requirements of the workload that the run has not checked, by importance. */
-function listUncheckedRequirements({ result, options }: EndedRun): string[] {
+/** Returns the requirements of the workload that the run has not checked, if it lists any. */
+function listUncheckedRequirements(
+  { result, options }: EndedRun,
+): Unchecked | undefined {
   const workload = WORKLOADS[options.workload]?.create(options);
-  const unchecked = workload?.unchecked ?? [];
+  const unchecked = workload?.listUnchecked?.(listChecks(result));
+  if (unchecked === undefined) return undefined;
   const added = addedArguments(result.samples ?? []);
   const originalSamples = added
     ? [`the sample cases without ${added}, which Gyre added for them`]
     : [];
-  return [...missedCases(result), ...originalSamples, ...unchecked];
+  const major = [
+    ...missedCases(result),
+    ...originalSamples,
+    ...unchecked.major,
+  ];
+  return { ...unchecked, major };
 }
 
 /** Returns the conditions that the run never put the nodes in. */

@@ -31,6 +31,7 @@ export type PlaceKind =
   | "handles"
   | "sent"
   | "frequent"
+  | "callback-call"
   | "never-ran"
   | "caller"
   | "growth";

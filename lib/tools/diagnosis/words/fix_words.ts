@@ -1,5 +1,6 @@
 /** Puts remedies into words. */
 import type { Remedy } from "../../../testing/explain/detectors/cause.ts";
+import { CALLBACK_FIXES } from "./callback_fixes.ts";
 import type { Note } from "./note.ts";
 
 /** Formats a duration, with a fraction only if it is very short. */
@@ -92,6 +93,8 @@ export function fixText(
       return `the reply to a message without a 'msg_id' goes to a handler: add one for "${remedy.type}" that does nothing`;
     case "swap-addresses":
       return "swap the request's 'src' and 'dest'";
+    case "mend-reaper":
+      return CALLBACK_FIXES[remedy.mistake];
     case "add-type":
       return "put a 'type' into the body of each message";
     case "answer-at-once":

@@ -17,7 +17,7 @@ import { excerpt } from "../../../util/shorten.ts";
 import { OUTPUT_CHECK } from "../../runner/conclusion.ts";
 import type { Rejection } from "../../runner/network.ts";
 import type { TestOptions } from "../../runner/options.ts";
-import type { TestResult } from "../../runner/result.ts";
+import { listChecks, type TestResult } from "../../runner/result.ts";
 import { findDeadThread, shortened } from "../analysis/node_error.ts";
 import { findLoggedError, listProblems } from "../analysis/problems.ts";
 import type { Summary } from "../analysis/summary.ts";
@@ -56,7 +56,8 @@ export function describeRun(
   const workload = WORKLOADS[options.workload]?.create(options);
   const claim = shownText(
     summary.gap,
-    workload?.summary(result.history) || "no check has failed",
+    workload?.summary(result.history, listChecks(result)) ||
+      "no check has failed",
   );
   const headline = summary.passed ? claim : shortfallText(summary);
   return { headline, claim, details: [], others: [], count: 0 };

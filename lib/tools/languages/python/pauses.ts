@@ -25,6 +25,11 @@ export interface PausePlan {
    */
   maxMs: number;
   /**
+   * If set, a line pauses only in its first few visits after no thread has come to
+   * it for this long.
+   */
+  restMs?: number;
+  /**
    * An experiment tests one explanation of a failure. Its `place` replaces the
    * lines that the seed would choose, and it turns on all kinds of reports.
    */

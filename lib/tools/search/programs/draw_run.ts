@@ -100,6 +100,22 @@ const STYLES: readonly Style[] = [{ // anything
   stallShare: 0.15,
 }];
 
+/**
+ * The style of every other seed of the callback exercise. Its requests are so dense,
+ * and go on for so long, that new RPCs and replies arrive during each round of the
+ * reaper. Gyre then needs no knowledge of the reaper's rhythm.
+ */
+const AT_REAPER: Style = {
+  clientsPerNode: [2, 4],
+  keyCounts: [1],
+  requestCounts: [400],
+  periodsMs: [4000],
+  bursts: [1, 2],
+  partitionShares: [0],
+  interleaves: [true],
+  stallShare: 0,
+};
+
 /** The seeds that get the last of `STYLES`, with many requests at once. */
 export const CROWDED: { firstSeed: number; step: number } = {
   firstSeed: 2,
@@ -128,7 +144,8 @@ const MAX_PARTITIONS = 3;
 export function drawRun(space: RunSpace, seed: number): ScriptedRun {
   const { test, fixed } = space;
   const random = new Random(seed, "run");
-  const style = inTurn(STYLES, seed);
+  const aimsAtReaper = test.workload === "callbacks" && seed % 2 === 0;
+  const style = aimsAtReaper ? AT_REAPER : inTurn(STYLES, seed);
   // The seed draws even the values that the user has fixed, so that fixing one
   // doesn't change the others.
   const clientsPerNode = random.pick(style.clientsPerNode);
@@ -150,6 +167,7 @@ export function drawRun(space: RunSpace, seed: number): ScriptedRun {
     concurrency: fixed.concurrency ?? clientsPerNode * test.nodeIds.length,
     keyCount: fixed.keyCount ?? keyCount,
     isShort: true,
+    ...aimsAtReaper && { aimsAtReaper },
     availability: needsFullAvailability ? 1 : undefined,
   };
   const requests = drawRequests(

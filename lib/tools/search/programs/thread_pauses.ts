@@ -50,6 +50,13 @@ const STYLES: readonly Pick<PausePlan, "share" | "maxMs">[] = [
   { share: 0.3, maxMs: MAX_PAUSE_MS },
 ];
 
+/**
+ * The style of a run that aims at a reaper. Its requests keep the handlers' lines
+ * busy, so the lines that have rested are those of a background loop. A pause lasts
+ * about as long as the gap between two inputs.
+ */
+const AFTER_REST: Omit<PausePlan, "seed"> = { share: 1, maxMs: 16, restMs: 80 };
+
 /** Returns the environment with which a node loads the package and its plan. */
 type Loader = (env: Variables, plan: PausePlan) => Variables;
 
@@ -163,9 +170,14 @@ export class ThreadPauses {
   }
 }
 
-function planFor({ seed, experiment }: ScriptedRun, node: string): PausePlan {
+function planFor(
+  { seed, experiment, aimsAtReaper }: ScriptedRun,
+  node: string,
+): PausePlan {
   const style = new Random(seed, "pauses").pick(STYLES);
-  if (experiment === undefined) return { seed, ...style };
+  if (experiment === undefined) {
+    return { seed, ...aimsAtReaper ? AFTER_REST : style };
+  }
   const { place, meanMs } = experiment;
   // At a chosen place, pauses keep the length that they had in the failing run,
   // because longer ones can't overlap. Only a longer mean wait extends them.

@@ -18,6 +18,10 @@ if "GYRE_PAUSES" in os.environ and (3, 8) <= sys.version_info:
     import _gyre_pauses
 
     _gyre_pauses.await_threads()
+if "GYRE_CALLBACKS" in os.environ and (3, 8) <= sys.version_info:
+    import _gyre_callbacks
+
+    _gyre_callbacks.await_classes()
 sys.path.remove(os.path.dirname(__file__))
 this = sys.modules.pop("sitecustomize")
 try:

@@ -132,8 +132,10 @@ function describeLingeringLeak(
 
 /** Returns the bugs that a workload can't reveal. */
 function listUncheckedBugs(
-  { unchecked = [], leakLoad }: LeakOptions["load"],
+  { listUnchecked, leakLoad }: LeakOptions["load"],
 ): UncheckedList {
+  const { major = [], minor = [] } = listUnchecked?.(new Set()) ?? {};
+  const unchecked = [...major, ...minor];
   const lifetimeMs = leakLoad.maxCallbackLifetimeMs;
   if (lifetimeMs === undefined) return { unchecked };
   const seconds = lifetimeMs / 1000;

@@ -24,6 +24,10 @@ MARKER = "gyre-pauses "
 SHARE = 4
 # which counts over this many seconds.
 PERIOD = 0.1
+# After a rest, they may come closer together, so that they last for a whole scan.
+PERIOD_AFTER_REST = 0.4
+# So many visits follow a rest. Only the later ones are inside a loop on that line.
+VISITS_AFTER_REST = 3
 # After this many switch points, the node runs at full speed again. A busy loop, which
 # would keep the GIL for the interval below, uses them up within a moment.
 MAX_POINTS = 50_000
@@ -38,12 +42,15 @@ IS_ASYNC = 0x80 | 0x200
 # The program may have replaced json.loads and json.dumps.
 plan = json.JSONDecoder().decode(PLAN)
 encode = json.JSONEncoder().encode
+period = PERIOD_AFTER_REST if "restMs" in plan else PERIOD
 points_left = MAX_POINTS
 usual_interval = sys.getswitchinterval()
 # The time from which the pauses so far no longer count.
 repaid_at = 0.0
 # How often threads have come to each line, by file and line.
 visits: dict[tuple[str, int], int] = {}
+# For each line, the time of its last visit, and the number of visits since its last rest.
+activity: dict[tuple[str, int], tuple[float, int]] = {}
 # The kinds of code in which pauses were left out.
 gaps: set[str] = set()
 has_spared_handler = False
@@ -99,7 +106,7 @@ def reach(code: CodeType, line: int | None) -> None:
     is_chosen = draw(line, 0) < plan["share"]
     experiment = plan.get("experiment")
     if experiment is None:
-        if is_chosen:
+        if is_chosen and ("restMs" not in plan or has_rested(place)):
             pause("hold", line, visit)
         return
     file = os.path.abspath(code.co_filename)
@@ -110,12 +117,21 @@ def reach(code: CodeType, line: int | None) -> None:
         pause(experiment["action"], line, visit)
 
 
+def has_rested(place: tuple[str, int]) -> bool:
+    """Notes a visit, and returns whether it is one of the first after a rest."""
+    now = monotonic()
+    last_visit, count = activity.get(place, (now, 0))
+    count = 1 if now - last_visit >= plan["restMs"] / 1000 else count + 1
+    activity[place] = (now, count)
+    return count <= VISITS_AFTER_REST
+
+
 def pause(action: str, line: int, visit: int) -> None:
     """Pauses at every other visit, so that later points of a line get their turn."""
     global has_spared_handler, repaid_at
     now = monotonic()
     luck = draw(line, visit)
-    if luck < 0.5 or repaid_at > now + PERIOD:
+    if luck < 0.5 or repaid_at > now + period:
         return
     if is_in_signal_handler(sys._getframe()):
         has_spared_handler = True

@@ -1,0 +1,233 @@
+/**
+ * Checks that a node calls each callback exactly once: with the reply, or after its
+ * deadline with an error or `None`. If a reply comes close to the deadline, both are
+ * correct.
+ */
+import {
+  type CallbackCount,
+  firstReplyAt,
+  formatAge,
+  MIN_LIFETIME_MS,
+  type Rpc,
+} from "./callback_counts.ts";
+import type {
+  Argument,
+  Call,
+  CallbackEvent,
+  Definition,
+} from "./callback_events.ts";
+import type { CallbackMistake, SourceLine } from "./facts.ts";
+import { type Problem, problem } from "./finding.ts";
+
+/**
+ * The time that a node gets to call a callback after it has removed it. It may
+ * leave that to another thread.
+ */
+const CALL_DELAY_MS = 1000;
+
+/** An RPC whose callback Gyre has watched. */
+export interface WatchedRpc extends Rpc {
+  calls: readonly Call[];
+  /** The size of the node's table of timestamps before this RPC, if it has one. */
+  timestamps: number | null;
+}
+
+/** Joins RPCs with their events. Leaves out those that weren't watched or acknowledged. */
+export function joinEvents(
+  rpcs: readonly Rpc[],
+  events: readonly CallbackEvent[],
+): WatchedRpc[] {
+  const registrations = events.filter((event) => event.kind === "rpc");
+  const allCalls = events.filter((event) => event.kind === "call");
+  return rpcs.filter(({ trigger }) => trigger.status === "ok").flatMap(
+    (rpc) => {
+      const isOwn = ({ operation }: { operation: number }) =>
+        operation === rpc.trigger.index;
+      const registration = registrations.find(isOwn);
+      if (registration === undefined) return [];
+      return {
+        ...rpc,
+        calls: allCalls.filter(isOwn),
+        timestamps: registration.timestamps,
+      };
+    },
+  );
+}
+
+/** Finds the first callback that was called twice, too early, or with a wrong argument. */
+export function findWrongCall(
+  rpcs: readonly WatchedRpc[],
+): Problem | undefined {
+  for (const rpc of rpcs) {
+    const [call, second] = rpc.calls;
+    if (call === undefined) continue;
+    const mistake = second
+      ? explainRepeatedCall(rpc, call, second)
+      : explainOnlyCall(rpc, call);
+    if (mistake) return mistake;
+  }
+  return undefined;
+}
+
+function explainRepeatedCall(
+  rpc: WatchedRpc,
+  first: Call,
+  second: Call,
+): Problem {
+  const { length } = rpc.calls;
+  const times = length === 2 ? "twice" : `${length} times`;
+  const ages = `after ${formatAge(first.ageMs)}, and again after ${
+    formatAge(second.ageMs)
+  }`;
+  const text = `${describeCall(rpc)} ${times}: ${ages}`;
+  return callProblem(rpc, "called-twice", text, [second.place, first.place]);
+}
+
+/** Checks the time and the arguments of a callback's only call. */
+function explainOnlyCall(rpc: WatchedRpc, call: Call): Problem | undefined {
+  const blame = (mistake: CallbackMistake, detail: string) =>
+    callProblem(rpc, mistake, `${describeCall(rpc)} ${detail}`, [call.place]);
+  const hasReply = rpc.repliedAt.length > 0;
+  const isEarly = call.ageMs < MIN_LIFETIME_MS;
+  const success = call.arguments.find(isSuccess);
+
+  if (isEarly && !hasReply) {
+    return blame(
+      "called-early",
+      `after ${
+        formatAge(call.ageMs)
+      }, although it had no reply and had not expired`,
+    );
+  }
+  if (success && (!hasReply || rpc.isRefused)) {
+    return blame(
+      "wrong-argument",
+      `with "${success.type}", although the RPC got no such reply`,
+    );
+  }
+  if (typeof success?.echo === "number" && success.echo !== rpc.trigger.index) {
+    return blame("wrong-argument", "with the reply to another RPC");
+  }
+  // A node may turn a refusal into any kind of error.
+  if (isEarly && !rpc.isRefused && call.arguments.every(isTimeout)) {
+    return blame(
+      "wrong-argument",
+      `after ${
+        formatAge(call.ageMs)
+      }, but without the reply, although it had not expired`,
+    );
+  }
+  return undefined;
+}
+
+function isSuccess(argument: Argument): argument is NonNullable<Argument> {
+  return argument?.type?.endsWith("_ok") ?? false;
+}
+
+/** Whether an argument is certainly no reply. Any unknown object may hold one. */
+function isTimeout(argument: Argument): boolean {
+  return argument === null || argument.type === "error";
+}
+
+/**
+ * Returns the RPCs whose callbacks must have been called: a count has shown that
+ * they were removed, and the node has had time for the calls since then.
+ *
+ * @param counts All counts of the node, in order. They must be correct.
+ * @param graceMs The extra time that the node gets.
+ */
+export function listDueRpcs(
+  rpcs: readonly WatchedRpc[],
+  counts: readonly CallbackCount[],
+  graceMs: number,
+): WatchedRpc[] {
+  const lastCountMs = counts.at(-1)?.entry.invokedAt ?? -Infinity;
+  const proof = counts.findLast(({ entry }) =>
+    entry.completedAt + CALL_DELAY_MS + graceMs < lastCountMs
+  );
+  if (proof === undefined) return [];
+  const removed = new Set(
+    [...proof.expired, ...proof.answered].map(({ trigger }) => trigger),
+  );
+  return rpcs.filter(({ trigger }) => removed.has(trigger));
+}
+
+/** Whether a reply certainly came before an RPC's deadline. */
+export function wasAnsweredInTime(rpc: Rpc): boolean {
+  return firstReplyAt(rpc) < rpc.trigger.invokedAt + MIN_LIFETIME_MS;
+}
+
+/** Finds a callback that is due, but was never called. One that has no reply comes first. */
+export function findMissingCall(
+  dueRpcs: readonly WatchedRpc[],
+  events: readonly CallbackEvent[],
+): Problem | undefined {
+  const uncalled = dueRpcs.filter(({ calls }) => calls.length === 0);
+  const rpc = uncalled.find(({ repliedAt }) => repliedAt.length === 0) ??
+    uncalled.find(wasAnsweredInTime) ?? uncalled[0];
+  if (rpc === undefined) return undefined;
+  const text = `${rpc.trigger.node} removed ${
+    nameCallback(rpc)
+  }, but never called it`;
+  if (rpc.repliedAt.length === 0) {
+    const reaper = findDefinition(events, "reaper");
+    return callProblem(
+      rpc,
+      "uncalled-on-timeout",
+      `${text}. The RPC got no reply`,
+      [reaper],
+    );
+  }
+  if (!wasAnsweredInTime(rpc)) {
+    return callProblem(
+      rpc,
+      "uncalled-on-late-reply",
+      `${text}. The reply came after its deadline`,
+      [],
+    );
+  }
+  const handler = findDefinition(events, "reply-handler");
+  const reply = rpc.isRefused ? "an error reply" : "its reply";
+  return callProblem(
+    rpc,
+    "uncalled-on-reply",
+    `${text}. The RPC got ${reply} in time`,
+    [handler],
+  );
+}
+
+/** Returns the place of a method, unless several classes have one. */
+function findDefinition(
+  events: readonly CallbackEvent[],
+  kind: Definition["kind"],
+): SourceLine | null {
+  const places = events.flatMap((event) =>
+    event.kind === kind ? event.place : []
+  );
+  // Each node reports the same definitions.
+  const isUnique =
+    new Set(places.map(({ file, line }) => `${file}:${line}`)).size === 1;
+  return isUnique ? places[0] ?? null : null;
+}
+
+/** Returns the start of a sentence about a call. */
+export function describeCall(rpc: Rpc): string {
+  return `${rpc.trigger.node} called ${nameCallback(rpc)}`;
+}
+
+function nameCallback({ msgId }: Rpc): string {
+  return `the callback of the RPC with the 'msg_id' ${msgId}`;
+}
+
+function callProblem(
+  { trigger, msgId }: Rpc,
+  mistake: CallbackMistake,
+  text: string,
+  places: readonly (SourceLine | null)[],
+): Problem {
+  return problem("wrong-call", [trigger], text, {
+    keys: [msgId],
+    mistake,
+    places: places.filter((place) => place !== null),
+  });
+}

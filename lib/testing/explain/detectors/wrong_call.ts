@@ -1,0 +1,22 @@
+/** Finds the RPC whose callback a node has called wrongly, or not at all. */
+import type { Subject } from "../messages/subject.ts";
+import type { WrongCall } from "./cause.ts";
+
+/** Returns the RPC that the problem names, and its first reply. */
+export function findCalledRpc(
+  { problem, table }: Subject,
+): WrongCall | undefined {
+  const { kind, nodes: [node] = [], keys: [msgId] = [] } = problem;
+  if (kind !== "wrong-call") return undefined;
+  const rpc = table.internal.find(({ src, body }) =>
+    src === node && body.msg_id === msgId
+  );
+  if (rpc === undefined) return undefined;
+  const reply = table.firstReplyTo(rpc);
+  return {
+    kind,
+    node: rpc.src,
+    atMs: rpc.sentMs,
+    messages: reply ? [rpc, reply] : [rpc],
+  };
+}

@@ -1,0 +1,43 @@
+/** The advice for each mistake in the callback exercise. */
+import type { CallbackMistake } from "../../../testing/checkers/facts.ts";
+
+/** The text after "Fix:", without a full stop. */
+export const CALLBACK_FIXES: Readonly<Record<CallbackMistake, string>> = {
+  "unsent":
+    "send the request's 'payload' to its 'target', as the body of a new message",
+  "no-msg-id":
+    "give each RPC a new 'msg_id', and store its callback under that id",
+  "unregistered":
+    "store a callback and the present time for each RPC, keep them for 2 s, and count them in 'pending' and 'count'",
+  "omits-own": "register the callback first, and then count",
+  "overcounts":
+    "count only the callbacks that are in the table now, and register one for each RPC",
+  "extra-reply": "ignore a reply whose 'in_reply_to' is not in the table",
+  "expires-early":
+    "take each timestamp when its RPC is sent, and remove a callback only if the present time minus its own timestamp exceeds 2 s. Check the unit, and the direction of the comparison",
+  "keeps-answered":
+    "when any reply comes, even an error, remove the callback that is stored under its 'in_reply_to'. That must be the 'msg_id' of the RPC, not of the client's request",
+  "never-reaps":
+    "start a thread, task or timer that scans every 500 ms, and that nothing blocks. It must remove each callback if the present time minus its timestamp exceeds 2 s, in the same unit and on the same clock",
+  "stops-reaping":
+    "repeat the scan for as long as the node runs: start a timer again each time, and don't leave the loop when nothing is pending",
+  "reaps-late":
+    "scan at least twice a second, and let each scan remove all callbacks that are older than 2 s. Check for a larger or rounded threshold, and for a loop that skips entries or ends early",
+  "uncalled-on-timeout":
+    "when the reaper removes a callback, call it with a timeout error or None",
+  "uncalled-on-reply":
+    "when a reply removes a callback, call it with that reply, even if it is an error",
+  "uncalled-on-late-reply":
+    "whichever code removes a callback must call it, with the reply or with a timeout error",
+  "called-twice":
+    "remove a callback from the table first, and call it once, only if it was still there. With threads, look it up and remove it under one lock",
+  "called-early":
+    "store the callback, and call it only when its reply comes, or after 2 s",
+  "wrong-argument":
+    "pass a callback the reply to its own RPC, or a timeout error or None if it has expired",
+  "keeps-timestamps":
+    "remove the entry in 'callback_times' with its callback, after a reply and after a timeout",
+  "wrong-number": "return the number of callbacks that this scan has removed",
+  "reaps-on-input":
+    "the exercise asks for a periodic scan, so run the reaper in a thread or timer, and not only when a message comes",
+};

@@ -1,0 +1,157 @@
+"""Records what the exercise's methods do with their callbacks."""
+
+from __future__ import annotations
+
+import sys
+from os.path import abspath
+
+from _gyre_files import is_own
+from _gyre_isolation.imports import StandardImports
+from _gyre_isolation.originals import get_ident, monotonic
+
+from . import FUNCTION_TYPE, find_own_method
+from .record import record
+from .stand_in import METHOD_TYPE, StandIn
+
+with StandardImports():
+    from functools import partial
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from types import CodeType, FrameType
+    from typing import Any, Callable
+
+    Function = Callable[..., Any]
+
+REAPER = "reap_expired_callbacks"
+REPLY_HANDLER = "handle_reply"
+
+# The operations whose callbacks are watched.
+operations: set[int] = set()
+has_unwatched_callbacks = False
+# The number of callbacks that the reaper's present run has called, by its thread.
+calls_in_scan: dict[int, int] = {}
+calls_in_all_scans = 0
+
+
+def watch_class(owner: type) -> None:
+    type.__setattr__(owner, "async_rpc", watch_rpcs(vars(owner)["async_rpc"]))
+    reaper = find_own_method(owner, REAPER)
+    if reaper:
+        record({"kind": "reaper", "place": place_of(reaper.__code__)})
+        type.__setattr__(owner, REAPER, watch_scans(reaper))
+    reply_handler = find_own_method(owner, REPLY_HANDLER)
+    if reply_handler:
+        record({"kind": "reply-handler", "place": place_of(reply_handler.__code__)})
+
+
+def watch_rpcs(async_rpc: Any) -> StandIn:
+    names = async_rpc.__code__.co_varnames[:4]
+    self_name, _, body_name, callback_name = names
+
+    def call(*args: Any, **keywords: Any) -> Any:
+        given = {**dict(zip(names, args)), **keywords}
+        callback = given.get(callback_name)
+        watched = watch_callback(given.get(self_name), given.get(body_name), callback)
+        if callback_name in keywords:
+            keywords[callback_name] = watched
+        else:
+            args = tuple(watched if one is callback else one for one in args)
+        return async_rpc(*args, **keywords)
+
+    return StandIn(async_rpc, call)
+
+
+def watch_callback(node: Any, body: Any, callback: Any) -> Any:
+    """Returns a stand-in for the callback of an RPC that the test has asked for."""
+    global has_unwatched_callbacks
+    if type(callback) is StandIn:
+        return callback  # A subclass passes it on to its parent.
+    operation = operation_of(body)
+    if operation is None or operation in operations or not is_function(callback):
+        has_unwatched_callbacks = True
+        return callback
+    operations.add(operation)
+    start = monotonic()
+    timestamps = count_timestamps(node)
+    record({"kind": "rpc", "operation": operation, "timestamps": timestamps})
+
+    def call(*args: Any, **keywords: Any) -> Any:
+        if get_ident() in calls_in_scan:
+            calls_in_scan[get_ident()] += 1
+        event = {
+            "kind": "call",
+            "operation": operation,
+            "ageMs": (monotonic() - start) * 1000,
+            "arguments": [describe(one) for one in (*args, *keywords.values())],
+            "place": find_caller(sys._getframe(1)),
+        }
+        record(event)
+        return callback(*args, **keywords)
+
+    return StandIn(callback, call)
+
+
+def watch_scans(reaper: Any) -> StandIn:
+    def call(*args: Any, **keywords: Any) -> Any:
+        global calls_in_all_scans
+        thread = get_ident()
+        if thread in calls_in_scan:
+            return reaper(*args, **keywords)  # A subclass calls its parent.
+        calls_in_scan[thread] = 0
+        try:
+            result = reaper(*args, **keywords)
+        finally:
+            calls = calls_in_scan.pop(thread)
+        calls_in_all_scans += calls
+        # A reaper that has called nothing may have left that to another thread.
+        if type(result) is int and calls > 0 and not has_unwatched_callbacks:
+            scan = {"result": result, "calls": calls, "allCalls": calls_in_all_scans}
+            record({"kind": "scan", **scan})
+        return result
+
+    return StandIn(reaper, call)
+
+
+def is_function(callback: Any) -> bool:
+    """Any other object, or an attribute, may offer its own way to signal a timeout."""
+    return type(callback) in (FUNCTION_TYPE, METHOD_TYPE, partial) and not getattr(
+        callback, "__dict__", None
+    )
+
+
+def operation_of(body: Any) -> int | None:
+    """The test puts an operation's number into its RPC, and into the reply."""
+    echo = body.get("echo") if type(body) is dict else None
+    return echo if type(echo) is int else None
+
+
+def count_timestamps(node: Any) -> int | None:
+    try:
+        timestamps = object.__getattribute__(node, "__dict__").get("callback_times")
+    except AttributeError:
+        return None  # The class has slots.
+    return len(timestamps) if issubclass(type(timestamps), dict) else None
+
+
+def describe(argument: Any) -> dict[str, Any] | None:
+    """Describes a body or a whole message. Any other object stays unknown."""
+    if argument is None:
+        return None
+    if type(argument) is not dict:
+        return {}
+    inner = argument.get("body")
+    body = inner if type(inner) is dict else argument
+    name = body.get("type")
+    return {"type": name if type(name) is str else None, "echo": operation_of(body)}
+
+
+def find_caller(frame: FrameType | None) -> dict[str, Any] | None:
+    while frame and not is_own(frame.f_code.co_filename):
+        frame = frame.f_back
+    return place_of(frame.f_code, frame.f_lineno) if frame else None
+
+
+def place_of(code: CodeType, line: int | None = None) -> dict[str, Any]:
+    file = abspath(code.co_filename)
+    return {"file": file, "line": line or code.co_firstlineno, "name": code.co_name}
