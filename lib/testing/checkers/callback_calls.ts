@@ -171,29 +171,13 @@ export function findMissingCall(
   }, but never called it`;
   if (rpc.repliedAt.length === 0) {
     const reaper = findDefinition(events, "reaper");
-    return callProblem(
-      rpc,
-      "uncalled-on-timeout",
-      `${text}. The RPC got no reply`,
-      [reaper],
-    );
+    return callProblem(rpc, "uncalled-on-timeout", text, [reaper]);
   }
-  if (!wasAnsweredInTime(rpc)) {
-    return callProblem(
-      rpc,
-      "uncalled-on-late-reply",
-      `${text}. The reply came after its deadline`,
-      [],
-    );
+  if (wasAnsweredInTime(rpc)) {
+    const handler = findDefinition(events, "reply-handler");
+    return callProblem(rpc, "uncalled-on-reply", text, [handler]);
   }
-  const handler = findDefinition(events, "reply-handler");
-  const reply = rpc.isRefused ? "an error reply" : "its reply";
-  return callProblem(
-    rpc,
-    "uncalled-on-reply",
-    `${text}. The RPC got ${reply} in time`,
-    [handler],
-  );
+  return callProblem(rpc, "uncalled-on-late-reply", text, []);
 }
 
 /** Returns the place of a method, unless several classes have one. */

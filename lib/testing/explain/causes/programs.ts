@@ -73,17 +73,17 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     ...OBSERVATION_DEFAULTS,
     find: findCalledRpc,
     hides: [...REPLY_DEFAULTS.hides, "late-input"],
-    // The problem itself describes the call, so this rule only shows its RPC.
-    label: undefined,
     sourceToShow: "senders",
-    describe: ({ messages: [rpc] }) => [
-      `the callback belongs to the RPC with the 'msg_id' ${
-        formatValue(rpc.body.msg_id)
-      }`,
-    ],
-    marks: (
-      { messages: [rpc, reply] },
-    ) => [...mark(rpc, "evidence"), ...mark(reply, "evidence")],
+    describe({ node, messages: [rpc, reply] }) {
+      const name = `the RPC with the 'msg_id' ${formatValue(rpc.body.msg_id)}`;
+      if (reply === undefined) return [`${name} got no reply`];
+      const delay = at(reply.sentMs - rpc.sentMs);
+      return say`${name} got ${
+        formatType(reply)
+      } ${delay} after ${node} sent it`;
+    },
+    marks: ({ messages }) =>
+      messages.flatMap((message) => mark(message, "evidence")),
   },
   "wrong-id": {
     ...REPLY_DEFAULTS,
