@@ -30,10 +30,10 @@ const STOPPED_REAPER_THRESHOLD_MS = 4000;
 /** Ages are printed in tenths of a second, and should not appear as "0.0 s". */
 const MIN_SHOWN_AGE_MS = 100;
 
-/** The likely reason for a wrong count. Without a `mistake`, several fit. */
+/** The likely reason for a wrong count. */
 interface Reason {
   text: string;
-  mistake?: CallbackMistake;
+  mistake: CallbackMistake;
 }
 
 /**
@@ -97,7 +97,7 @@ function explainHighCount(
     !counts.some(showsRemovalByReply);
   if (mayKeepAnswered) {
     const text = "it keeps answered or expired callbacks";
-    return wrongCountProblem(wrong, fact, { text });
+    return wrongCountProblem(wrong, fact, { text, mistake: "keeps-some" });
   }
   return explainOverdueCallbacks(counts);
 }
@@ -242,13 +242,13 @@ function hasExtraReplyBefore(
 function wrongCountProblem(
   count: CallbackCount,
   fact: string,
-  { text, ...facts }: Reason,
+  { text, mistake }: Reason,
 ): Problem {
   const { entry, reportedCount, certainlyPending, maxPendingCount } = count;
   const values = [reportedCount, certainlyPending.length, maxPendingCount];
   return problem("wrong-value", [entry], `${fact}: ${text}`, {
     values,
-    ...facts,
+    mistake,
   });
 }
 

@@ -84,6 +84,7 @@ export type CallbackMistake =
   | "extra-reply"
   | "expires-early"
   | "keeps-answered"
+  | "keeps-some"
   | "never-reaps"
   | "stops-reaping"
   | "reaps-late"

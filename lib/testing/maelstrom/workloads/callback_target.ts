@@ -28,6 +28,11 @@ const AIMED_SHARE = 0.7;
  * a reaper that scans every 500 ms, as the exercise suggests.
  */
 const AIMED_SPREAD_MS = 600;
+/**
+ * The length of the phase with aimed replies. Later RPCs get no reply, so that many
+ * callbacks expire together. That exposes a scan which removes only some of them.
+ */
+export const AIMED_PHASE_MS = 3000;
 
 /**
  * The length of the initial phase, which has no duplicate or late replies, so that
@@ -125,8 +130,9 @@ export class CallbackTarget implements SimulatedPeer {
     // covers all three.
     const basic = BASIC_SCHEDULES[rpcIndex];
     if (basic) return basic;
-    if (this.#aimsAtReaper && this.#random.chance(AIMED_SHARE)) {
-      return [this.#drawAimedDelayMs()];
+    if (this.#aimsAtReaper) {
+      if (elapsedMs > AIMED_PHASE_MS) return NO_REPLY;
+      if (this.#random.chance(AIMED_SHARE)) return [this.#drawAimedDelayMs()];
     }
     const isInitialPhase = elapsedMs < INITIAL_PHASE_MS;
     return this.#random.pick(isInitialPhase ? BASIC_SCHEDULES : ALL_SCHEDULES);

@@ -35,8 +35,11 @@ export function findRemedy(
     const [, replyType] = UNHANDLED_REPLY.exec(exit.text) ?? [];
     if (replyType) return remedyUnhandledReply(table, exit.node, replyType);
   }
+  // After an error, the reaper's logic may be right, and only its thread gone.
   const { mistake } = run.problem;
-  if (mistake && !exit) return { kind: "mend-reaper", mistake };
+  if (mistake && !exit && !result.threadError) {
+    return { kind: "mend-reaper", mistake };
+  }
   if (waitedForPeer(result, table)) return { kind: "reply-first" };
   return remedyErrorReply(run);
 }

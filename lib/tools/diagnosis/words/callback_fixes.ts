@@ -14,9 +14,11 @@ export const CALLBACK_FIXES: Readonly<Record<CallbackMistake, string>> = {
     "count only the callbacks that are in the table now, and register one for each RPC",
   "extra-reply": "ignore a reply whose 'in_reply_to' is not in the table",
   "expires-early":
-    "take each timestamp when its RPC is sent, and remove a callback only if the present time minus its own timestamp exceeds 2 s. Check the unit, and the direction of the comparison",
+    "store each callback and the present time under the 'msg_id' of its own RPC. Remove it only for its own reply, or if the present time minus its timestamp exceeds 2 s. Check the unit, and the direction of the comparison",
   "keeps-answered":
     "when any reply comes, even an error, remove the callback that is stored under its 'in_reply_to'. That must be the 'msg_id' of the RPC, not of the client's request",
+  "keeps-some":
+    "remove each callback when its reply comes, or else 2 s after its RPC",
   "never-reaps":
     "start a thread, task or timer that scans every 500 ms, and that nothing blocks. It must remove each callback if the present time minus its timestamp exceeds 2 s, in the same unit and on the same clock",
   "stops-reaping":

@@ -4,6 +4,7 @@
  * node takes for each step.
  */
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import { AIMED_PHASE_MS } from "../../../testing/maelstrom/workloads/callback_target.ts";
 import type { ExperimentPlan } from "../../process/lock_experiment.ts";
 import type { Pace } from "../../process/machine.ts";
 import { planFaults } from "../../../testing/sim/cluster/fault_plan.ts";
@@ -109,7 +110,7 @@ const AT_REAPER: Style = {
   clientsPerNode: [2, 4],
   keyCounts: [1],
   requestCounts: [400],
-  periodsMs: [4000],
+  periodsMs: [AIMED_PHASE_MS + 1000],
   bursts: [1, 2],
   partitionShares: [0],
   interleaves: [true],
