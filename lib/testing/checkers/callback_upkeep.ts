@@ -4,8 +4,13 @@
  * Each check returns no finding if the run has no evidence for it.
  */
 import { plural } from "../../util/plural.ts";
-import { describeCall, type WatchedRpc } from "./callback_calls.ts";
 import {
+  describeCall,
+  wasAnsweredInTime,
+  type WatchedRpc,
+} from "./callback_calls.ts";
+import {
+  firstReplyAt,
   formatAge,
   MAX_LIFETIME_MS,
   MIN_LIFETIME_MS,
@@ -62,10 +67,12 @@ export function checkTimestamps(
 
 /** Checks the results of `reap_expired_callbacks`. A running total is correct, too. */
 export function checkReportedNumber(
+  rpcs: readonly Rpc[],
   events: readonly CallbackEvent[],
 ): Finding[] {
   const scans = events.filter((event) => event.kind === "scan");
-  if (scans.length === 0) return [];
+  // A scan may count a callback that a reply takes from it at the last moment.
+  if (scans.length === 0 || rpcs.some(wasAnsweredWhileExpiring)) return [];
   const isTotal = scans.every(({ result, allCalls }) => result === allCalls);
   const wrongScans = isTotal
     ? []
@@ -78,6 +85,11 @@ export function checkReportedNumber(
     return problem("wrong-value", [], text, { mistake: "wrong-number" });
   });
   return toFindings("reported-number", problems, plural(scans.length, "scan"));
+}
+
+function wasAnsweredWhileExpiring(rpc: Rpc): boolean {
+  return !wasAnsweredInTime(rpc) &&
+    firstReplyAt(rpc) < rpc.trigger.invokedAt + MAX_LIFETIME_MS;
 }
 
 /**

@@ -126,10 +126,12 @@ export function checkReaperHabits(
   graceMs = 0,
   events: readonly CallbackEvent[] = [],
 ): Finding[] {
-  const whileIdle = splitByNode(history, seenRpcs, graceMs).flatMap((
-    { entries, rpcs },
-  ) => checkIdleReaping(joinEvents(rpcs, events), rpcs, entries, graceMs));
-  return [...checkReportedNumber(events), ...whileIdle];
+  const nodes = splitByNode(history, seenRpcs, graceMs);
+  const whileIdle = nodes.flatMap(({ entries, rpcs }) =>
+    checkIdleReaping(joinEvents(rpcs, events), rpcs, entries, graceMs)
+  );
+  const allRpcs = nodes.flatMap(({ rpcs }) => rpcs);
+  return [...checkReportedNumber(allRpcs, events), ...whileIdle];
 }
 
 function splitByNode(

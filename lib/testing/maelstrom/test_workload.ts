@@ -71,6 +71,8 @@ export interface SimulatedPeer {
     time: Scheduler,
     send: (reply: Message) => void,
   ): void;
+  /** Called when a search has paused a thread of a node. */
+  replyDuringPause?(): void;
 }
 
 /**

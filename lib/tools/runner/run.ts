@@ -256,6 +256,11 @@ export class TestRun {
     return this.#load.origins.get(index);
   }
 
+  /** Tells the workload's own node that a thread has paused, so that it can disturb it. */
+  notePause(): void {
+    this.#workload.peer?.replyDuringPause?.();
+  }
+
   /** Ends the test early, as failed. */
   cancel(reason: string): void {
     this.#earlyEnd.reject(new TestFailure(reason));

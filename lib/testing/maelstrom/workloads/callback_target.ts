@@ -21,13 +21,13 @@ const LATE_REPLY: ReplySchedule = [MAX_LIFETIME_MS + 100];
 const BASIC_SCHEDULES = [NO_REPLY, IMMEDIATE_REPLY, SLOW_REPLY];
 const ALL_SCHEDULES = [...BASIC_SCHEDULES, DUPLICATE_REPLY, LATE_REPLY];
 
-/** The share of the RPCs whose reply is aimed at the reaper, in a run that aims. */
-const AIMED_SHARE = 0.7;
 /**
  * An aimed reply comes within this time after the deadline. That covers one round of
  * a reaper that scans every 500 ms, as the exercise suggests.
  */
 const AIMED_SPREAD_MS = 600;
+/** The share of the overdue replies that one pause gets. The rest await later steps of the scan. */
+const SHARE_PER_PAUSE = 0.25;
 /**
  * The length of the phase with aimed replies. Later RPCs get no reply, so that many
  * callbacks expire together. That exposes a scan which removes only some of them.
@@ -68,6 +68,8 @@ export class CallbackTarget implements SimulatedPeer {
   readonly rpcs = new Map<unknown, SeenRpc>();
   readonly #random: Random;
   readonly #rpcCountByNode = new Map<string, number>();
+  /** The aimed replies whose deadline has passed. Each function sends one. */
+  readonly #overdueReplies = new Set<() => void>();
   readonly #aimsAtReaper: boolean;
   #firstRpcAtMs: number | undefined;
 
@@ -109,41 +111,62 @@ export class CallbackTarget implements SimulatedPeer {
     if (msgId === undefined) return; // the sender expects no reply
 
     const reply = isRefused ? REFUSAL : { type: "echo_ok", echo };
+    const sendReply = () => {
+      rpc.repliedAt.push(scheduler.nowUs() / 1000);
+      send({ src: this.id, dest: src, body: { ...reply, in_reply_to: msgId } });
+    };
+    if (schedule === "aimed") return this.#holdBack(sendReply, scheduler);
     for (const delayMs of schedule) {
-      scheduler.schedule(scheduler.nowUs() + delayMs * 1000, () => {
-        rpc.repliedAt.push(scheduler.nowUs() / 1000);
-        send({
-          src: this.id,
-          dest: src,
-          body: { ...reply, in_reply_to: msgId },
-        });
-      });
+      scheduler.schedule(scheduler.nowUs() + delayMs * 1000, sendReply);
     }
+  }
+
+  /**
+   * Sends some of the aimed replies whose callbacks may have expired. Call this when
+   * a thread of a node pauses, because it may be in the middle of reaping them.
+   */
+  replyDuringPause(): void {
+    for (const release of this.#overdueReplies) {
+      if (this.#random.chance(SHARE_PER_PAUSE)) release();
+    }
+  }
+
+  /**
+   * Holds a reply back until its callback's deadline, and then until a pause or a
+   * random moment. Early moments are more likely, so that they also meet a reaper
+   * that acts at once, such as a timer for each RPC.
+   */
+  #holdBack(sendReply: () => void, scheduler: Scheduler): void {
+    const deadlineUs = scheduler.nowUs() + MIN_LIFETIME_MS * 1000;
+    const delayUs = Math.round(
+      this.#random.fraction() ** 2 * AIMED_SPREAD_MS * 1000,
+    );
+    const release = () => {
+      const isUnsent = this.#overdueReplies.delete(release);
+      if (isUnsent) sendReply();
+    };
+    scheduler.schedule(deadlineUs, () => {
+      this.#overdueReplies.add(release);
+      scheduler.schedule(deadlineUs + delayUs, release);
+    });
   }
 
   /**
    * Chooses when to reply to an RPC. `rpcIndex` counts the earlier RPCs from the same
    * node. `elapsedMs` is the time since the first RPC from any node.
    */
-  #chooseSchedule(rpcIndex: number, elapsedMs: number): ReplySchedule {
+  #chooseSchedule(
+    rpcIndex: number,
+    elapsedMs: number,
+  ): ReplySchedule | "aimed" {
     // A node's first RPCs use each basic schedule once, so that even a short test
     // covers all three.
     const basic = BASIC_SCHEDULES[rpcIndex];
     if (basic) return basic;
     if (this.#aimsAtReaper) {
-      if (elapsedMs > AIMED_PHASE_MS) return NO_REPLY;
-      if (this.#random.chance(AIMED_SHARE)) return [this.#drawAimedDelayMs()];
+      return elapsedMs < AIMED_PHASE_MS ? "aimed" : NO_REPLY;
     }
     const isInitialPhase = elapsedMs < INITIAL_PHASE_MS;
     return this.#random.pick(isInitialPhase ? BASIC_SCHEDULES : ALL_SCHEDULES);
-  }
-
-  /**
-   * Draws a delay just after the deadline. Short delays are more likely, so that
-   * they also meet a reaper that acts at once, such as a timer for each RPC.
-   */
-  #drawAimedDelayMs(): number {
-    const fraction = this.#random.fraction() ** 2;
-    return MIN_LIFETIME_MS + Math.round(fraction * AIMED_SPREAD_MS);
   }
 }

@@ -55,7 +55,7 @@ export type PauseReport =
    * seed has chosen that line for pauses.
    */
   | { place: Place & { file: string; line: number }; isChosen: boolean }
-  /** A thread pauses for this long. */
+  /** A thread pauses for this long, in an experiment or after a rest. */
   | { waitMs: number };
 
 /** Writes the code into a folder. Returns a function that makes Python load it, and follow a plan. */

@@ -51,7 +51,7 @@ export async function playRun(
   const logs: LogLine[] = [];
   const keptLines = KEPT_LINES_PER_NODE * run.nodeIds.length;
   const supervisor = new Supervisor(run, time, onProgress, stallMs);
-  const pauses = ThreadPauses.open(run, machine);
+  const pauses = ThreadPauses.open(run, machine, () => test.notePause());
   const options = {
     // A search for data races ignores missing replies, so it resends nothing.
     resends: !demands.onlyRaces,

@@ -73,6 +73,7 @@ export class ThreadPauses {
   /** The run's machine, wrapped so that its nodes load the package. */
   readonly machine: Machine;
   readonly #run: ScriptedRun;
+  readonly #onPause: () => void;
   // A record groups its places by lock site. Pauses don't depend on locks, so
   // all places share site 0.
   readonly #record: ExperimentRecord = {
@@ -87,14 +88,26 @@ export class ThreadPauses {
   /**
    * Installs the package in the run's folder. Returns `undefined` if the
    * program is certainly not in Python.
+   *
+   * @param onPause Called at the start of each pause that a node reports.
    */
-  static open(run: ScriptedRun, machine: Machine): ThreadPauses | undefined {
+  static open(
+    run: ScriptedRun,
+    machine: Machine,
+    onPause: () => void = () => {},
+  ): ThreadPauses | undefined {
     const { cwd } = machine;
     if (!cwd || !mayBePython(run.bin)) return undefined;
-    return new ThreadPauses(run, machine, installPauses(dirname(cwd)));
+    return new ThreadPauses(run, machine, installPauses(dirname(cwd)), onPause);
   }
 
-  private constructor(run: ScriptedRun, machine: Machine, load: Loader) {
+  private constructor(
+    run: ScriptedRun,
+    machine: Machine,
+    load: Loader,
+    onPause: () => void,
+  ) {
+    this.#onPause = onPause;
     this.#run = run;
     this.machine = {
       ...machine,
@@ -166,6 +179,7 @@ export class ThreadPauses {
         fromMs,
         untilMs: fromMs + report.waitMs,
       });
+      this.#onPause();
     }
   }
 }

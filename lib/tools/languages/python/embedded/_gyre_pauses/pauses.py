@@ -142,7 +142,7 @@ def pause(action: str, line: int, visit: int) -> None:
     # An experiment needs pauses that are at least as long as those of the failure.
     seconds = plan["maxMs"] / 1000 * (1 if "experiment" in plan else luck)
     repaid_at = max(repaid_at, now) + SHARE * seconds
-    if "experiment" in plan:
+    if "experiment" in plan or "restMs" in plan:
         report({"waitMs": seconds * 1000})
     if action == "hold":
         sleep(seconds)
