@@ -53,7 +53,7 @@ export function failureNotes(run: Case, options: TestOptions): Note[] {
   // and only have lost the thread that runs it.
   const hasDeadThread = findDeadThread(result) !== undefined;
   const isOtherFix = ({ label, kind }: Note) =>
-    label === "Fix" && kind !== "known-error";
+    label === "Fix" && !FIXES_OF_ERRORS.includes(kind);
   return hasDeadThread ? notes.filter((note) => !isOtherFix(note)) : notes;
 }
 

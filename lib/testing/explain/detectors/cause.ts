@@ -332,6 +332,11 @@ export type Remedy =
   | { kind: "swap-addresses" }
   /** The check of the callback exercise has found this mistake. */
   | { kind: "mend-reaper"; mistake: CallbackMistake }
+  /**
+   * A node missed this RPC's entry in a table, after its deadline or its second
+   * reply.
+   */
+  | { kind: "skip-removed"; msgId: number }
   /** A node crashed on a message without a type. */
   | { kind: "add-type" }
   /** A reply appeared only when the program's stdin was closed. */

@@ -13,6 +13,7 @@ import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import type { MessageTable } from "../../../testing/explain/messages/table.ts";
 import { ErrorCode } from "../../../util/errors.ts";
 import type { TestResult } from "../../runner/result.ts";
+import { remedyMissingEntry } from "./missing_entry.ts";
 import { findExit } from "./node_error.ts";
 
 /**
@@ -41,7 +42,7 @@ export function findRemedy(
     return { kind: "mend-reaper", mistake };
   }
   if (waitedForPeer(result, table)) return { kind: "reply-first" };
-  return remedyErrorReply(run);
+  return remedyMissingEntry(run) ?? remedyErrorReply(run);
 }
 
 /** Chooses a remedy for a node that passed a store's "key does not exist" on to its client. */

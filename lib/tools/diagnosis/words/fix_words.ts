@@ -95,6 +95,8 @@ export function fixText(
       return "swap the request's 'src' and 'dest'";
     case "mend-reaper":
       return CALLBACK_FIXES[remedy.mistake];
+    case "skip-removed":
+      return `${remedy.msgId} is the 'msg_id' of an RPC that a reply or the reaper may have removed already. Remove an RPC from all tables in one step, under one lock if there are threads, and skip it if it is gone`;
     case "add-type":
       return "put a 'type' into the body of each message";
     case "answer-at-once":
