@@ -15,6 +15,7 @@ import type {
   Call,
   CallbackEvent,
   Definition,
+  Registration,
 } from "./callback_events.ts";
 import type { CallbackMistake, SourceLine } from "./facts.ts";
 import { type Problem, problem } from "./finding.ts";
@@ -28,8 +29,7 @@ const CALL_DELAY_MS = 1000;
 /** An RPC whose callback Gyre has watched. */
 export interface WatchedRpc extends Rpc {
   calls: readonly Call[];
-  /** The size of the node's table of timestamps before this RPC, if it has one. */
-  timestamps: number | null;
+  oldestId: Registration["oldestId"];
 }
 
 /** Joins RPCs with their events. Leaves out those that weren't watched or acknowledged. */
@@ -48,7 +48,7 @@ export function joinEvents(
       return {
         ...rpc,
         calls: allCalls.filter(isOwn),
-        timestamps: registration.timestamps,
+        oldestId: registration.oldestId,
       };
     },
   );
@@ -199,17 +199,20 @@ export function describeCall(rpc: Rpc): string {
   return `${rpc.trigger.node} called ${nameCallback(rpc)}`;
 }
 
-function nameCallback({ msgId }: Rpc): string {
+/** Names the callback of an RPC, as the object of a sentence. */
+export function nameCallback({ msgId }: Rpc): string {
   return `the callback of the RPC with the 'msg_id' ${msgId}`;
 }
 
-function callProblem(
+/** Creates a problem that blames no operation, because all replies were correct. */
+export function callProblem(
   { trigger, msgId }: Rpc,
   mistake: CallbackMistake,
   text: string,
   places: readonly (SourceLine | null)[],
 ): Problem {
-  return problem("wrong-call", [trigger], text, {
+  return problem("mishandled-callback", [], text, {
+    nodes: [trigger.node],
     keys: [msgId],
     mistake,
     places: places.filter((place) => place !== null),

@@ -8,8 +8,8 @@ import type { SourceLine } from "./facts.ts";
 export interface Registration {
   kind: "rpc";
   operation: number;
-  /** The size of the node's table `callback_times` before that, if it has one. */
-  timestamps: number | null;
+  /** The lowest `msg_id` in the node's table `callback_times` before that, if there is one. */
+  oldestId: number | null;
 }
 
 /**

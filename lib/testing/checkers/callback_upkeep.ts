@@ -1,15 +1,19 @@
 /**
  * Checks the parts of the callback exercise that concern the reaper as a whole: it
  * removes the timestamps, reports its number, and also runs while the node is idle.
- * Each check returns no finding if the run has no evidence for it.
+ * A check returns nothing if the run has no evidence for it.
  */
+import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
 import { plural } from "../../util/plural.ts";
 import {
+  callProblem,
   describeCall,
+  nameCallback,
   wasAnsweredInTime,
   type WatchedRpc,
 } from "./callback_calls.ts";
 import {
+  type CallbackCount,
   firstReplyAt,
   formatAge,
   MAX_LIFETIME_MS,
@@ -17,52 +21,42 @@ import {
   type Rpc,
 } from "./callback_counts.ts";
 import type { CallbackEvent } from "./callback_events.ts";
-import { problem, toFindings } from "./finding.ts";
+import { type Problem, problem, toFindings } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /** A call that is at least this far from any input can't be a reaction to it. */
 const QUIET_MS = 100;
 
 /**
- * Checks that a node's table of timestamps has no more entries than there are
- * recent RPCs. The node may keep the timestamp of an answered RPC until its deadline.
+ * Finds a timestamp that has outlived its callback. A node may keep the timestamp of
+ * an answered RPC until its deadline.
  *
- * @param entries All operations of the node.
+ * @param counts All counts of the node, in order. They must be correct.
  */
-export function checkTimestamps(
+export function findKeptTimestamp(
   rpcs: readonly WatchedRpc[],
-  entries: readonly HistoryEntry[],
+  counts: readonly CallbackCount[],
   graceMs: number,
-): Finding[] {
-  const fires = entries.filter(({ f }) => f === "fire");
-  const lifetimeMs = MAX_LIFETIME_MS + graceMs;
-  const samples = rpcs.flatMap(({ trigger, timestamps }) => {
-    const earlier = fires.filter(({ invokedAt }) =>
-      invokedAt <= trigger.completedAt
+): Problem | undefined {
+  for (const kept of rpcs) {
+    // The table has the id at each of these RPCs, so it is no other key that is equal by chance.
+    const sightings = rpcs.filter(({ oldestId }) => oldestId === kept.msgId);
+    if (!isNonEmpty(sightings)) continue;
+    const deadlineMs = sightings[0].trigger.completedAt + MAX_LIFETIME_MS +
+      graceMs;
+    const lastSeenMs = lastItem(sightings).trigger.invokedAt;
+    // A node may reap only when it gets input.
+    const hadChance = counts.some(({ entry }) =>
+      deadlineMs < entry.invokedAt && entry.completedAt < lastSeenMs
     );
-    // A node may reap only when it gets input, and after it has handled that.
-    const previousMs = entries.findLast(({ completedAt }) =>
-      completedAt <= trigger.invokedAt
-    )?.invokedAt ?? -Infinity;
-    const recent = earlier.filter(({ completedAt }) =>
-      completedAt > previousMs - lifetimeMs
-    );
-    const isTelling = timestamps !== null && recent.length < earlier.length;
-    return isTelling ? { trigger, timestamps, maxCount: recent.length } : [];
-  });
-  const last = samples.at(-1);
-  if (last === undefined) return [];
-  const { trigger, timestamps, maxCount } = last;
-  const text =
-    `${trigger.node} keeps old timestamps: 'callback_times' has ${timestamps} entries, but at most ${maxCount} of its RPCs can be pending`;
-  const leak = problem("kept-timestamp", [trigger], text, {
-    mistake: "keeps-timestamps",
-  });
-  return toFindings(
-    "timestamps",
-    timestamps > maxCount ? [leak] : [],
-    "no timestamp stayed",
-  );
+    if (!hadChance) continue;
+    const age = formatAge(lastSeenMs - kept.trigger.invokedAt);
+    const text = `${kept.trigger.node} removed ${
+      nameCallback(kept)
+    }, but its entry in 'callback_times' was still there after ${age}`;
+    return callProblem(kept, "keeps-timestamps", text, []);
+  }
+  return undefined;
 }
 
 /** Checks the results of `reap_expired_callbacks`. A running total is correct, too. */
@@ -133,9 +127,6 @@ export function checkIdleReaping(
   const text = `${describeCall(rpc)} only after ${
     formatAge(ageMs)
   }. It had expired while the node got no input`;
-  const hint = problem("wrong-call", [rpc.trigger], text, {
-    keys: [rpc.msgId],
-    mistake: "reaps-on-input",
-  });
+  const hint = callProblem(rpc, "reaps-on-input", text, []);
   return toFindings("idle-reaping", [hint], "");
 }

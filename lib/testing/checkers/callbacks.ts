@@ -29,7 +29,7 @@ import { findWrongCount } from "./callback_mistakes.ts";
 import {
   checkIdleReaping,
   checkReportedNumber,
-  checkTimestamps,
+  findKeptTimestamp,
 } from "./callback_upkeep.ts";
 import {
   type Problem,
@@ -153,22 +153,20 @@ function splitByNode(
  * pass only if Gyre has seen all of them, after replies and after timeouts.
  */
 function checkInsideNode(
-  { entries, rpcs, counts }: NodeRecord,
+  { rpcs, counts }: NodeRecord,
   events: readonly CallbackEvent[],
   graceMs: number,
 ): Finding[] {
   const watched = joinEvents(rpcs, events);
-  const due = listDueRpcs(watched, counts, graceMs);
-  const mistake = findWrongCall(watched) ?? findMissingCall(due, events);
+  const mistake = findWrongCall(watched) ??
+    findMissingCall(listDueRpcs(watched, counts, graceMs), events) ??
+    findKeptTimestamp(watched, counts, graceMs);
   if (mistake) return toFailures("calls", [mistake]);
   const called = watched.filter(({ calls }) => calls.length > 0);
   const isProven = called.length === rpcs.length &&
     called.some(wasAnsweredInTime) &&
     called.some(({ repliedAt }) => repliedAt.length === 0);
-  return [
-    ...isProven ? toFindings("calls", [], `${called.length} callbacks`) : [],
-    ...checkTimestamps(watched, entries, graceMs),
-  ];
+  return isProven ? toFindings("calls", [], `${called.length} callbacks`) : [];
 }
 
 /**

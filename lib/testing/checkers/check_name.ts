@@ -39,7 +39,6 @@ export type CheckName =
   | "counter"
   | "callbacks"
   | "calls"
-  | "timestamps"
   | "reported-number"
   | "idle-reaping"
   | "proof"

@@ -11,9 +11,8 @@
  * - `missing-values`: a result lacks `values`, which clients had added.
  * - `kept-callback`: a node still counts RPC callbacks that it should have removed.
  *   `keys` holds the `msg_id`s of the suspect RPCs, at least one of which leaked.
- * - `kept-timestamp`: a node keeps the timestamps of callbacks that it has removed.
- * - `wrong-call`: a node did not call a callback exactly once, at the right time and
- *   with the right argument. `keys` holds the `msg_id` of its RPC.
+ * - `mishandled-callback`: a node did not call a callback exactly once, at the right time and
+ *   with the right argument, or it kept its timestamp. `keys` holds the `msg_id` of its RPC.
  * - `unsent-value`: a result has a value that no client had stored.
  * - `duplicate`: a value, id or offset occurs twice.
  * - `stale-read`: a node returned something older than it had confirmed or returned before.
@@ -46,8 +45,7 @@ export type FindingKind =
   | "wrong-sum"
   | "missing-values"
   | "kept-callback"
-  | "kept-timestamp"
-  | "wrong-call"
+  | "mishandled-callback"
   | "unsent-value"
   | "duplicate"
   | "stale-read"

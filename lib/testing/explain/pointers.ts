@@ -56,6 +56,7 @@ export interface Label {
     | "same-again"
     | "same-id"
     | "kept-callback"
+    | "mishandled-callback"
     | "overwrite"
     | "ignored-conflict"
     | "stale-read"

@@ -32,6 +32,12 @@ import { fixNotes, fixText } from "./words/fix_words.ts";
 import { createNotes, type Note } from "./words/note.ts";
 import { NEEDLESS_WAIT } from "./words/remarks.ts";
 
+/** The kinds of fixes that concern a node's error, and not its effects. */
+const FIXES_OF_ERRORS: readonly Note["kind"][] = [
+  "known-error",
+  "skip-removed",
+];
+
 /** The advice for a program that has printed its usage. */
 export const HOW_TO_PASS_ARGUMENTS =
   "To pass arguments or variables, test one challenge at a time: gyre test 1 --bin PROGRAM --env NAME=VALUE -- ARGUMENTS";

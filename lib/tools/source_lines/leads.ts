@@ -77,9 +77,7 @@ export function findLeads(run: Failed): Lead[] {
 
 /** Leads to the background work if the check of callbacks has failed, because a timer must remove expired ones. */
 function reaperLeads({ problem }: Failed): Lead[] {
-  return isFromCheck(problem, "callbacks", "calls", "timestamps")
-    ? ["background"]
-    : [];
+  return isFromCheck(problem, "callbacks", "calls") ? ["background"] : [];
 }
 
 /** Leads to the code that wrote and spread the data, if a wrong reply only repeats its node's input. */

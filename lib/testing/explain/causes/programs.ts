@@ -12,7 +12,7 @@ import { findRoundedId } from "../detectors/rounding.ts";
 import { findUnsyncedRead } from "../detectors/stores/unsynced_read.ts";
 import { findProgramFlood } from "../detectors/storm.ts";
 import { findUselessReply } from "../detectors/useless_reply.ts";
-import { findCalledRpc } from "../detectors/wrong_call.ts";
+import { findMishandledCallback } from "../detectors/mishandled_callback.ts";
 import { MAX_BODY_LENGTH } from "../evidence_lines.ts";
 import { at, formatType, formatValue, say } from "../phrases.ts";
 import { FLOOD_RULES } from "./floods.ts";
@@ -69,9 +69,9 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
       return mark(cause.messages[0], "kept", { label });
     },
   },
-  "wrong-call": {
+  "mishandled-callback": {
     ...OBSERVATION_DEFAULTS,
-    find: findCalledRpc,
+    find: findMishandledCallback,
     hides: [...REPLY_DEFAULTS.hides, "late-input"],
     sourceToShow: "senders",
     describe({ node, messages: [rpc, reply] }) {
@@ -82,8 +82,12 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
         formatType(reply)
       } ${delay} after ${node} sent it`;
     },
-    marks: ({ messages }) =>
-      messages.flatMap((message) => mark(message, "evidence")),
+    marks({ kind, messages: [rpc, reply] }) {
+      const label = { kind, text: "the RPC of that callback" };
+      return [...mark(rpc, "evidence", { label }), ...mark(reply, "evidence")];
+    },
+    // A replay shows only messages, and those were correct.
+    blame: blameCauseItself,
   },
   "wrong-id": {
     ...REPLY_DEFAULTS,

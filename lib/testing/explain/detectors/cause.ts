@@ -173,9 +173,9 @@ export interface KeptCallback extends Evidence {
   isCertain: boolean;
 }
 
-/** The node called the callback of an RPC wrongly, or not at all. */
-export interface WrongCall extends Evidence {
-  kind: "wrong-call";
+/** The node called the callback of an RPC wrongly or not at all, or kept its timestamp. */
+export interface MishandledCallback extends Evidence {
+  kind: "mishandled-callback";
   messages:
     | readonly [rpc: TracedMessage]
     | readonly [rpc: TracedMessage, reply: TracedMessage];
@@ -214,7 +214,7 @@ export type ProgramCause =
   | UnfinishedLine
   | LateInput
   | KeptCallback
-  | WrongCall
+  | MishandledCallback
   | MissingType
   | ReusedId
   | RoundedId

@@ -116,8 +116,12 @@ export function exitHints(results: readonly SampleResult[]): string[] {
   if (result === undefined) return [];
   const number = results.indexOf(result) + 1;
   const ending = describeEnding(result);
+  const hangs = !result.exit && !result.isCut;
+  const advice = hangs
+    ? ". To exit, it must stop its threads and timers, or make them daemons"
+    : "";
   return [
-    `the program printed the right lines for sample ${number}, but ${ending}. Gyre doesn't know whether the exercise's site accepts that`,
+    `the program printed the right lines for sample ${number}, but ${ending}. Gyre doesn't know whether the exercise's site accepts that${advice}`,
   ];
 }
 

@@ -449,7 +449,7 @@ export const COMMAND = {
     except: "the sample's output and exit, which are not stored",
     checks: [
       says(
-        "the program printed the right lines for sample {count}, but {ending}. Gyre doesn't know whether the exercise's site accepts that",
+        "the program printed the right lines for sample {count}, but {ending}. Gyre doesn't know whether the exercise's site accepts that[. To exit, it must stop its threads and timers, or make them daemons]",
         ({ results }) =>
           results.workload === "callbacks" && results.verdict === "valid",
       ),

@@ -138,7 +138,7 @@ Deno.test("the first sample that passes but ends badly gets a hint", () => {
     "the program printed the right lines for sample 3, but Gyre ended it after 2 lines. Gyre doesn't know whether the exercise's site accepts that",
   ]);
   assertEquals(hints({}), [
-    "the program printed the right lines for sample 3, but it did not exit within 2 s, although its input had ended. Gyre doesn't know whether the exercise's site accepts that",
+    "the program printed the right lines for sample 3, but it did not exit within 2 s, although its input had ended. Gyre doesn't know whether the exercise's site accepts that. To exit, it must stop its threads and timers, or make them daemons",
   ]);
   assertEquals(
     addedArguments([

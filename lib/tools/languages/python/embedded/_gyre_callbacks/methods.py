@@ -73,8 +73,7 @@ def watch_callback(node: Any, body: Any, callback: Any) -> Any:
         return callback
     operations.add(operation)
     start = monotonic()
-    timestamps = count_timestamps(node)
-    record({"kind": "rpc", "operation": operation, "timestamps": timestamps})
+    record({"kind": "rpc", "operation": operation, "oldestId": find_oldest_id(node)})
 
     def call(*args: Any, **keywords: Any) -> Any:
         if get_ident() in calls_in_scan:
@@ -115,9 +114,9 @@ def watch_scans(reaper: Any) -> StandIn:
 
 def is_function(callback: Any) -> bool:
     """Any other object, or an attribute, may offer its own way to signal a timeout."""
-    return type(callback) in (FUNCTION_TYPE, METHOD_TYPE, partial) and not getattr(
-        callback, "__dict__", None
-    )
+    if type(callback) not in (FUNCTION_TYPE, METHOD_TYPE, partial):
+        return False
+    return not getattr(callback, "__dict__", None)
 
 
 def operation_of(body: Any) -> int | None:
@@ -126,12 +125,15 @@ def operation_of(body: Any) -> int | None:
     return echo if type(echo) is int else None
 
 
-def count_timestamps(node: Any) -> int | None:
+def find_oldest_id(node: Any) -> int | None:
+    """Returns the lowest msg_id in the exercise's table of timestamps."""
     try:
-        timestamps = object.__getattribute__(node, "__dict__").get("callback_times")
-    except AttributeError:
-        return None  # The class has slots.
-    return len(timestamps) if issubclass(type(timestamps), dict) else None
+        timestamps = object.__getattribute__(node, "__dict__")["callback_times"]
+    except (AttributeError, KeyError):
+        return None
+    # The copy takes one step, so another thread can't change the table meanwhile.
+    keys = list(timestamps) if type(timestamps) is dict else []
+    return min((key for key in keys if type(key) is int), default=None)
 
 
 def describe(argument: Any) -> dict[str, Any] | None:

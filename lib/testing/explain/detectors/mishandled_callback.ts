@@ -1,13 +1,13 @@
-/** Finds the RPC whose callback a node has called wrongly, or not at all. */
+/** Finds the RPC whose callback a node has called wrongly, or has not removed completely. */
 import type { Subject } from "../messages/subject.ts";
-import type { WrongCall } from "./cause.ts";
+import type { MishandledCallback } from "./cause.ts";
 
 /** Returns the RPC that the problem names, and its first reply. */
-export function findCalledRpc(
+export function findMishandledCallback(
   { problem, table }: Subject,
-): WrongCall | undefined {
+): MishandledCallback | undefined {
   const { kind, nodes: [node] = [], keys: [msgId] = [] } = problem;
-  if (kind !== "wrong-call") return undefined;
+  if (kind !== "mishandled-callback") return undefined;
   const rpc = table.internal.find(({ src, body }) =>
     src === node && body.msg_id === msgId
   );
