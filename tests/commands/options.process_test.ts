@@ -300,6 +300,7 @@ test("sim: a program's search has default limits, which a seed or a count lifts"
     ).plan,
     {
       firstSeed: 1,
+      isVerbose: false,
       seeds: 500,
       maxMs: 30000,
       playsAll: false,

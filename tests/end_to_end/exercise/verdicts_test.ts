@@ -63,7 +63,7 @@ Deno.test("callbacks: a reaper that goes on with a long threshold is only late",
 Deno.test("callbacks: a pass names what no count can show", async () =>
   match(
     await textOf(solution(2000)),
-    /^Valid: .*\nNot checked: whether an expired callback is called .*--verbose lists \d+ more/,
+    /^Valid: .*\nNot checked: whether each callback is called exactly once .*async_rpc.*--verbose lists \d+ more/,
   ));
 
 Deno.test("callbacks: the verdict shows an RPC that stayed, and its age", async () =>
@@ -227,4 +227,29 @@ Deno.test("an uncaught error of a thread is a hint if the test passes, even a st
     passed ? text : "",
     /\nHint: a thread or task of n0 had an uncaught error or a panic at .*a\.rs:1:1: no/,
   );
+});
+
+Deno.test("callbacks: a wrong count gets the fix for its mistake", async () => {
+  match(
+    await textOf(solution(Infinity)),
+    /\nFix: start a thread, task or timer/,
+  );
+  match(
+    await textOf(solution(1000)),
+    /\nFix: store each callback and the present time/,
+  );
+});
+
+Deno.test("callbacks: a KeyError gets advice only for an RPC that may be gone already", async () => {
+  // The first RPC has the msg_id 1, and is sent at once.
+  const dyingAfter = (scans: number, key: number) =>
+    textOf((node) => {
+      const { onLog } = node.options;
+      node.options.onLog = (line) =>
+        onLog?.(line.replace("KeyError: 3", `KeyError: ${key}`));
+      return solution(2000, scans)(node);
+    });
+  match(await dyingAfter(7, 1), /\nFix: 1 is the 'msg_id' of an RPC that/);
+  doesNotMatch(await dyingAfter(2, 1), /Fix:/);
+  doesNotMatch(await dyingAfter(7, 5000), /Fix:/);
 });

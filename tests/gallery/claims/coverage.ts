@@ -3,7 +3,9 @@ import { FACTS } from "./table.ts";
 
 /** These need the stacks or the library of a real program, or only `programs/` has such a node. */
 export const KINDS_OF_PROGRAMS = [
+  "callback-call",
   "logged-error",
+  "mishandled-callback",
   "mutual-wait",
   "needless-wait",
   "node-call",
@@ -11,6 +13,7 @@ export const KINDS_OF_PROGRAMS = [
   "pitfall",
   "repeat-error",
   "slow-replies",
+  "skip-removed",
   "stacks",
   "unreleased-lock",
   "waits",

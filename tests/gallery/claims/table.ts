@@ -1,6 +1,7 @@
 /** The fact behind each kind of claim. A kind without an entry fails the type check. */
 import type { ClaimKind } from "../../../lib/tools/diagnosis/words/claim_kind.ts";
 import type { Fact, Facts } from "./fact.ts";
+import { CALLBACKS } from "./facts/callbacks.ts";
 import { COMMAND } from "./facts/command.ts";
 import { CONTRASTS } from "./facts/contrast.ts";
 import { EXAMPLES } from "./facts/example.ts";
@@ -19,6 +20,7 @@ const KINDS: Readonly<Record<ClaimKind, Fact>> = {
   ...FLOODS,
   ...REPLIES,
   ...RESULTS,
+  ...CALLBACKS,
   ...LABELS,
   ...LINES,
   ...THREADS,
@@ -30,6 +32,7 @@ export const FACTS: ReadonlyMap<string, Fact> = new Map(
 );
 
 const FACTS_BY_FILE: Readonly<Record<string, Facts>> = {
+  "callbacks.ts": CALLBACKS,
   "command.ts": COMMAND,
   "contrast.ts": CONTRASTS,
   "example.ts": EXAMPLES,

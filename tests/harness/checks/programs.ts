@@ -57,10 +57,14 @@ export const PROGRAMS: Checks = {
     short: tests("gallery/programs.system", "gallery/suggestions.system"),
   },
   "python": {
-    does: "correct Python programs in unusual styles, with all that Gyre adds",
+    does:
+      "Python programs in unusual styles, and reapers, with all that Gyre adds",
     details:
       "The short form uses Python 3.9, and the full form each version from 3.8 on. It needs commands such as python3.9, or else micromamba. It installs gevent in dist/pythons/.",
-    full: tests("tools/languages/python/styles.system"),
+    full: tests(
+      "tools/languages/python/styles.system",
+      "end_to_end/exercise/callbacks.system",
+    ),
     reuses: BINARY,
   },
   "languages": {

@@ -227,3 +227,32 @@ Deno.test("callbacks: a count includes its own RPC, but no later one, and none o
   assertEquals(check([count(0, 1), fire(1, 1)])[0]?.values, [1, 0, 0]);
   assertNoProblems(check([fire(0, 1), { ...count(1, 0), node: "n1" }]));
 });
+
+Deno.test("callbacks: each wrong count has the mistake that its words describe", () => {
+  const runs: Record<string, Timed[]> = {
+    "unregistered": [fire(0, 0)],
+    "omits-own": [fire(0, 0), fire(1, 1)],
+    "overcounts": [fire(0, 2)],
+    "expires-early": [fire(0, 1), count(500, 0)],
+    "extra-reply": [fire(0, 1, 10, 20), fire(1, 2), count(500, 0)],
+    "keeps-answered": [fire(0, 1, 10), count(500, 1)],
+    "keeps-some": [fire(0, 1), fire(1, 2, 10), count(4000, 1)],
+    "never-reaps": [fire(0, 1), count(4000, 1)],
+    "reaps-late": [fire(0, 1), count(4000, 1), count(5000, 0)],
+    "stops-reaping": [
+      fire(0, 1),
+      count(3100, 0),
+      fire(3200, 1),
+      count(9000, 1),
+    ],
+  };
+  assertEquals(
+    Object.values(runs).map((steps) => check(steps)[0]?.mistake),
+    Object.keys(runs),
+  );
+});
+
+Deno.test("callbacks: one repeated reply doesn't explain two missing callbacks", () => {
+  const steps = [fire(0, 1, 10, 20), fire(1, 2), fire(2, 3), count(500, 0)];
+  assertEquals(check(steps)[0]?.mistake, "expires-early");
+});

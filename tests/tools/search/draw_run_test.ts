@@ -241,3 +241,18 @@ Deno.test("no cut is tried once the time is over", async () => {
   }
   assertEquals(tried, []);
 });
+
+Deno.test("runs: every other seed of the callback exercise aims at the reaper, with input at any moment", () => {
+  const exercise = spaceOf(["-w", "callbacks"]);
+  const runs = [7, 8, 9, 10].map((seed) => drawRun(exercise, seed));
+  assertEquals(runs.map(({ aimsAtReaper }) => aimsAtReaper), [
+    undefined,
+    true,
+    undefined,
+    true,
+  ]);
+  const times = runs[1]!.script.requests.map(({ atMs }) => atMs);
+  const gaps = times.slice(1).map((ms, i) => ms - times[i]!);
+  assert(times.at(-1)! > 3500 && Math.max(...gaps) < 200);
+  assertEquals(drawRun(spaceOf(["3c"]), 8).aimsAtReaper, undefined);
+});

@@ -304,7 +304,7 @@ Deno.test("a pass names two of the exercise's unchecked requirements, and all wi
   );
   match(
     await unchecked(true),
-    /^Not checked: .*callback.*; data races .*; leaks\.$/,
+    /^Not checked: .*callback.*; data races .*; leaks; .*CPU time/,
   );
 });
 

@@ -46,7 +46,7 @@ const INNER_REQUIREMENTS: readonly { check: CheckName; text: string }[] = [
   },
   {
     check: "reported-number",
-    text: "whether the node reports how many it reaped",
+    text: "whether the node counts the callbacks that it reaps",
   },
   {
     check: "idle-reaping",
@@ -55,6 +55,7 @@ const INNER_REQUIREMENTS: readonly { check: CheckName; text: string }[] = [
 ];
 /** The details that the exercise leaves open. */
 const OPEN_DETAILS = [
+  "whether the node logs how many it reaped",
   "when a callback goes between 2 and 3 s",
   "the reaper's CPU time",
   "a wall clock that jumps",
@@ -216,6 +217,8 @@ export function callbacksTest(
     checkBeyondMaelstrom: () => habits,
     isProvisional({ kind }, history) {
       const isFailedRequest = kind === "unavailable" || kind === "no-progress";
+      // Only the final count proves that a callback was removed.
+      if (kind === "mishandled-callback") return true;
       // A count may include an RPC that the target has yet to see.
       return !isFailedRequest && history.some(mayBeInFlight);
     },

@@ -1,6 +1,5 @@
 /** Marks the source lines that called a callback wrongly, or should have called it. */
 import type { CallbackMistake } from "../../../testing/checkers/facts.ts";
-import { findDeadThread } from "../analysis/node_error.ts";
 import { listProblems } from "../analysis/problems.ts";
 import { type Remark, stackMarks } from "./places.ts";
 import type { StackRule } from "./rule.ts";
@@ -19,8 +18,8 @@ const AT_CALL: Remark = { kind: "callback-call", label: "Called the callback" };
 /** The rule for the lines that the watch of a node's callbacks has recorded. */
 export const CALLBACK_LINES: StackRule = {
   places({ result }) {
-    // The thread may have died before it came to a correct call.
-    if (findDeadThread(result)) return [];
+    // A thread may have died before it came to a correct call.
+    if (result.threadError) return [];
     const [{ mistake, places = [] } = {}] = listProblems(result);
     const remark = MISSING_CALLS.includes(mistake) ? AT_METHOD : AT_CALL;
     // Both calls of a callback may come from the same line.

@@ -47,7 +47,7 @@ export function uncheckedNotes(ended: EndedRun): Note[] {
   return [uncheckedNote(text, ["sim", "leaks"])];
 }
 
-/** Returns the requirements of the workload that the run has not checked, if it lists any. */
+/** Returns the requirements that the run has not checked, if its workload lists any. */
 function listUncheckedRequirements(
   { result, options }: EndedRun,
 ): Unchecked | undefined {

@@ -79,6 +79,7 @@ Deno.test("facts and hints are not labelled as causes", () => {
   ]);
   assertEquals(kindsWith("label", "Seen"), [
     "kept-callback",
+    "mishandled-callback",
     "late-input",
     "no-messages",
     "waiting",
@@ -120,7 +121,10 @@ Deno.test("a report shows the code and the extras that fit the cause", () => {
     "silent",
     "operations",
   ]);
-  assertEquals(kindsWith("sourceToShow", "senders"), ["stale-read"]);
+  assertEquals(kindsWith("sourceToShow", "senders"), [
+    "mishandled-callback",
+    "stale-read",
+  ]);
   assertEquals(kindsWith("drawsOperations", true), ["conflict"]);
   assertEquals(kindsWith("pitfall", "rounding"), ["rounded-id"]);
 });

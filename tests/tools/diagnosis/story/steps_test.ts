@@ -164,13 +164,18 @@ Deno.test("unchecked: a test that has missed some duties also names the other co
   const findings = [
     finding({ outcome: "pass", kind: "unchecked", text: "late replies" }),
   ];
+  const checks = ["calls", "reported-number", "idle-reaping"].map((check) =>
+    finding({ outcome: "pass", check })
+  );
   assertEquals(uncheckedNotes(endedWith(["1"])), []);
   assertEquals(
-    uncheckedNotes(endedWith(["1"], { findings })).flatMap((
+    uncheckedNotes(
+      endedWith(["-w", "callbacks"], { findings: [...findings, ...checks] }),
+    ).flatMap((
       note,
     ) => [noteText(note), note.suggests]),
     [
-      "Not checked: late replies, as this run had too few requests; races between messages, sleeps and threads. --verbose lists 1 more.",
+      "Not checked: late replies, as this run had too few requests; races between messages, sleeps and threads. --verbose lists 6 more.",
       ["sim", "leaks"],
     ],
   );

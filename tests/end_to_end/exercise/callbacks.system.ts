@@ -1,0 +1,235 @@
+/** Gyre's view of the callbacks in a Python solution, and its aim at the reaper. Each case changes `thread.py`. */
+import { assert, assertEquals } from "@std/assert";
+import { doesNotMatch, match } from "node:assert/strict";
+import { delimiter } from "node:path";
+import process from "node:process";
+import { byForm } from "../../support/form.ts";
+import { Project } from "../../support/source_project.ts";
+import {
+  MINORS,
+  provideEnvironment,
+} from "../../tools/languages/python/versions.ts";
+
+/** A piece of the solution, and its replacement. */
+type Change = [old: string, replacement: string];
+
+const SOLUTION = Deno.readTextFileSync(
+  new URL("solutions/thread.py", import.meta.url),
+);
+const TEST = "test --virtual-time --seed 1";
+const CALLBACK = "lambda reply: None";
+const ON_TIMEOUT = 'callback({"type": "error", "code": 0})';
+const SIGNATURE = "def async_rpc(self, dest, body, callback):";
+const NEVER_CALLS: Change = [ON_TIMEOUT, "pass"];
+
+const defining = (
+  code: string,
+): Change => ["node = Node()", `${code}\nnode = Node()`];
+const onRpc = (
+  code: string,
+): Change => [SIGNATURE, `${SIGNATURE}\n        ${code}`];
+
+const MISTAKES: Record<string, [verdict: RegExp, ...Change[]]> = {
+  "an expired callback is never called": [
+    /^Invalid: .* never called it[^]*reap_expired_callbacks\(self\): +← Should call[^]*Fix: when the reaper/,
+    NEVER_CALLS,
+  ],
+  "an answered callback is never called": [
+    /^Invalid: .* never called it[^]*handle_reply\(self, body\): +← Should call[^]*Fix: when a reply/,
+    ["callback(body)", "pass"],
+  ],
+  "a callback is called twice": [
+    /^Invalid: .* twice[^]*> 50 \|.*← Called the callback/,
+    ["in expired:", "in expired * 2:"],
+  ],
+  "a callback gets None instead of its reply": [
+    /^Invalid: .* without the reply/,
+    ["callback(body)", "callback(None)"],
+  ],
+  "an expired callback gets a success": [/^Invalid: .* with "echo_ok"/, [
+    ON_TIMEOUT,
+    'callback({"body": {"type": "echo_ok"}})',
+  ]],
+  "a callback passed by name is never called": [
+    /^Invalid: .* never called it/,
+    [CALLBACK, `callback=${CALLBACK}`],
+    NEVER_CALLS,
+  ],
+  "a reply leaves its timestamp": [
+    /^Invalid: .*'callback_times' was still there/,
+    ['self.callback_times.pop(body["in_reply_to"], None)', "pass"],
+    [
+      "> self.reap_threshold:",
+      "> self.reap_threshold and msg_id in self.callbacks:",
+    ],
+  ],
+  "the reaper returns the number that remains": [
+    /^Valid, with 1 hint[^]*Hint: reap_expired_callbacks returned/,
+    ["return len(expired)", "return len(self.callbacks)"],
+  ],
+};
+
+/** Correct solutions whose calls Gyre must see. Some assert that it changes nothing. */
+const WATCHED: Record<string, Change[]> = {
+  "a callback that is compared, copied and inspected": [
+    defining("import copy, inspect\ndef done(reply, extra=1): pass"),
+    [CALLBACK, "done"],
+    onRpc(
+      "assert callback == done and callback in {done} and repr(callback) == repr(done)",
+    ),
+    onRpc(
+      "assert inspect.isfunction(callback) and callback.__name__ == 'done'",
+    ),
+    onRpc("assert inspect.signature(callback) == inspect.signature(done)"),
+    onRpc(
+      "assert inspect.ismethod(self.async_rpc) and self.async_rpc.__name__ == 'async_rpc'",
+    ),
+    onRpc("callback = copy.deepcopy([copy.copy(callback)])[0]"),
+  ],
+  "a coroutine": [
+    defining(
+      "import asyncio, inspect\nasync def done(reply): pass\n" +
+        "def call(callback, reply):\n    assert inspect.iscoroutinefunction(callback)\n    asyncio.run(callback(reply))",
+    ),
+    [CALLBACK, "done"],
+    ["callback(body)", "call(callback, body)"],
+    [ON_TIMEOUT, "call(callback, TimeoutError())"],
+  ],
+  "a subclass, a method as the callback, and no stderr": [
+    defining(
+      "import os\nos.dup2(os.open(os.devnull, os.O_WRONLY), 2)\nclass Node(Node):\n" +
+        "    def async_rpc(self, dest, body, callback): super().async_rpc(dest, body, callback)\n" +
+        "    def reap_expired_callbacks(self): return super().reap_expired_callbacks()\n" +
+        "    def done(self, reply): pass",
+    ),
+    [CALLBACK, "node.done"],
+  ],
+  "a reaper that leaves the calls to other threads": [[
+    ON_TIMEOUT,
+    "threading.Thread(target=callback, args=[None]).start()",
+  ]],
+};
+
+/** Solutions that never call a function for a timeout, but may signal it in another way. */
+const UNWATCHED: Record<string, Change[]> = {
+  "a method with another name": [[
+    SIGNATURE,
+    SIGNATURE.replace("async_rpc", "rpc"),
+  ], ["node.async_rpc", "node.rpc"]],
+  "a method with another parameter": [[
+    "callback):",
+    "callback, on_timeout=None):",
+  ]],
+  "no callback": [[CALLBACK, "None"]],
+  "an object as the callback": [
+    defining("class Call:\n    def __call__(self, reply): pass"),
+    [CALLBACK, "Call()"],
+  ],
+  "a pickled callback": [
+    defining("import pickle\ndef done(reply): pass"),
+    [CALLBACK, "done"],
+    onRpc("callback = pickle.loads(pickle.dumps(callback))"),
+  ],
+};
+
+const WITHOUT_LOCK: Change = [
+  "expired = []\n        with self.lock:",
+  "expired = []\n        if True:",
+];
+const RACES: Record<string, [verdict: RegExp, ...Change[]]> = {
+  "a scan without a lock": [
+    /died of RuntimeError: dictionary changed size[^]*Fix: .*copy.*lock/,
+    WITHOUT_LOCK,
+    [
+      "list(self.callback_times.items())",
+      "[one for one in self.callback_times.items() if time.time() - one[1] > 2]",
+    ],
+    [
+      "expired.append(self.callbacks[msg_id])",
+      "expired += filter(None, [self.callbacks.pop(msg_id, None)])",
+    ],
+    ["del self.callbacks[msg_id]", "pass"],
+    [
+      "del self.callback_times[msg_id]",
+      "self.callback_times.pop(msg_id, None)",
+    ],
+  ],
+  "a reply between the scan and the removal": [
+    /died of KeyError[^]*Fix: \d+ is the 'msg_id'/,
+    WITHOUT_LOCK,
+  ],
+};
+
+for (const minor of byForm([9], MINORS)) {
+  const environment = await provideEnvironment(minor);
+  if (environment === undefined) continue; // styles.system.ts reports that
+  const PATH = [`${environment}/bin`, process.env["PATH"]].join(delimiter);
+  const test = (name: string, fn: () => Promise<void>) =>
+    Deno.test(`Python 3.${minor}: ${name}`, fn);
+
+  const gyre = async (command: string, changes: readonly Change[]) => {
+    const source = changes.reduce((text, [old, replacement]) => {
+      assert(text.includes(old), `thread.py lacks ${old}`);
+      return text.replace(old, replacement);
+    }, SOLUTION);
+    using project = new Project({ "main.py": source });
+    const { stdout } = await project.gyre(
+      `${command} -w callbacks --bin main.py`,
+      { PATH },
+    );
+    return stdout;
+  };
+
+  for (const [name, [verdict, ...changes]] of Object.entries(MISTAKES)) {
+    test(`Gyre notices that ${name}`, async () =>
+      match(await gyre(TEST, changes), verdict));
+  }
+
+  for (const [name, changes] of Object.entries(WATCHED)) {
+    test(`Gyre sees the calls with ${name}`, async () => {
+      const text = await gyre(TEST, changes);
+      match(text, /^Valid: .*each callback was called once/);
+      doesNotMatch(text, /Not checked: .*callback is called/);
+    });
+  }
+
+  for (const [name, changes] of Object.entries(UNWATCHED)) {
+    test(`a pass says that the calls are unchecked with ${name}`, async () =>
+      match(
+        await gyre(TEST, [...changes, NEVER_CALLS]),
+        /^Valid: .*\nNot checked: whether each callback is called/,
+      ));
+  }
+
+  test("Gyre sees the calls in real time, too", async () => {
+    const [wrong, right] = await Promise.all(
+      [[NEVER_CALLS], []].map((changes) =>
+        gyre("test --time-limit 5", changes)
+      ),
+    );
+    match(wrong!, /never called it/);
+    match(right!, /^Valid: .*each callback was called once/);
+  });
+
+  test("a search doesn't fail the correct solution", async () =>
+    match(
+      await gyre(`sim --strict --seeds ${byForm(8, 40)}`, []),
+      /^All \d+ seeds passed in [\d.]+ s\./,
+    ));
+
+  // A watch searches four seeds in a row.
+  for (const [name, [verdict, ...changes]] of Object.entries(RACES)) {
+    const rounds = byForm(3, 10);
+    test(`at most one of ${rounds} short searches misses ${name}`, async () => {
+      const misses: string[] = [];
+      for (let round = 0; round < rounds; round++) {
+        const text = await gyre(
+          `sim --seed ${1 + 4 * round} --seeds 4 --shrink-seconds 0`,
+          changes,
+        );
+        if (!verdict.test(text)) misses.push(text);
+      }
+      assertEquals(misses.slice(1), []);
+    });
+  }
+}

@@ -1,0 +1,302 @@
+/** The checks of the events inside a node: calls, timestamps and reported numbers. */
+import { assertEquals } from "@std/assert";
+import type { SeenRpc } from "../../../lib/testing/checkers/callback_counts.ts";
+import type {
+  Argument,
+  CallbackEvent,
+} from "../../../lib/testing/checkers/callback_events.ts";
+import {
+  checkCallbacks,
+  checkReaperHabits,
+} from "../../../lib/testing/checkers/callbacks.ts";
+import type { Finding } from "../../../lib/testing/checkers/history.ts";
+import { historyOf } from "./history.ts";
+
+/** An RPC. Its `msg_id` is 100 more than its position. */
+interface Sent {
+  atMs?: number;
+  /** The delay of its reply. */
+  replyMs?: number;
+  isRefused?: boolean;
+  isUnwatched?: boolean;
+  oldestId?: number;
+  /** The age and the arguments of each call. The nth call comes from line n. */
+  calls: [ageMs: number, ...Argument[]][];
+}
+
+interface Setting {
+  countsMs?: number[];
+  graceMs?: number;
+  events?: CallbackEvent[];
+}
+
+const ERROR = { type: "error" };
+const UNKNOWN = {};
+const ok = (echo: number) => ({ type: "echo_ok", echo });
+const lineOf = (line: number) => ({ file: "/a.py", line, name: "f" });
+const EXPIRED: Sent = { calls: [[2400, null]] };
+/** This must be the first RPC. */
+const ANSWERED: Sent = { replyMs: 700, calls: [[700, ok(0)]] };
+
+/** Checks a node whose counts are right. It removes a callback with its reply, or after 2.4 s. */
+function check(
+  rpcs: Sent[],
+  { countsMs = [4000, 8000], graceMs = 0, events: more = [] }: Setting = {},
+): Finding[] {
+  const pendingAt = (ms: number) =>
+    rpcs.filter(({ atMs = 0, replyMs = Infinity }) =>
+      atMs <= ms && ms < atMs + Math.min(replyMs, 2400)
+    ).length;
+  const step = (f: string, ms: number) => ({
+    f,
+    result: pendingAt(ms),
+    invokedAt: ms,
+    completedAt: ms,
+  });
+  const history = historyOf([
+    ...rpcs.map(({ atMs = 0 }) => step("fire", atMs)),
+    ...countsMs.map((ms) => step("pending", ms)),
+  ]).sort((a, b) => a.invokedAt - b.invokedAt);
+  const seen = new Map<number, SeenRpc>();
+  const events = [...more];
+  for (const [operation, rpc] of rpcs.entries()) {
+    const { atMs = 0, replyMs, isRefused = false, oldestId = null } = rpc;
+    const repliedAt = replyMs === undefined ? [] : [atMs + replyMs];
+    seen.set(operation, { msgId: 100 + operation, repliedAt, isRefused });
+    if (rpc.isUnwatched) continue;
+    events.push({ kind: "rpc", operation, oldestId });
+    for (const [i, [ageMs, ...given]] of rpc.calls.entries()) {
+      events.push({
+        kind: "call",
+        operation,
+        ageMs,
+        arguments: given,
+        place: lineOf(i + 1),
+      });
+    }
+  }
+  const [counts, ...others] = checkCallbacks(
+    history,
+    seen,
+    [],
+    graceMs,
+    events,
+  );
+  assertEquals(counts?.outcome, "pass", counts?.text);
+  return [...others, ...checkReaperHabits(history, seen, graceMs, events)];
+}
+
+function failure(rpcs: Sent[], setting?: Setting): Finding | undefined {
+  return check(rpcs, setting).find(({ outcome }) => outcome === "fail");
+}
+
+function mistake(rpc: Sent, setting?: Setting): string | undefined {
+  return failure([rpc], setting)?.mistake;
+}
+
+function outcomeOf(
+  name: string,
+  rpcs: Sent[],
+  setting?: Setting,
+): string | undefined {
+  return check(rpcs, setting).find(({ check }) => check === name)?.outcome;
+}
+
+Deno.test("calls: a pass needs a reply, a timeout, and a call of every callback", () => {
+  assertEquals(outcomeOf("calls", [ANSWERED, EXPIRED]), "pass");
+  const unproven = [
+    [ANSWERED],
+    [EXPIRED],
+    [ANSWERED, EXPIRED, { isUnwatched: true, calls: [] }],
+    [ANSWERED, EXPIRED, { atMs: 5000, calls: [] }],
+  ];
+  for (const rpcs of unproven) {
+    assertEquals(outcomeOf("calls", rpcs), undefined);
+  }
+});
+
+Deno.test("calls: a missing call names its RPC, and the method that should have made it", () => {
+  const events: CallbackEvent[] = [
+    { kind: "reaper", place: lineOf(30) },
+    { kind: "reply-handler", place: lineOf(20) },
+  ];
+  const describe = (rpc: Sent) => {
+    const { mistake, places, keys, nodes } = failure([ANSWERED, rpc], {
+      events,
+    })!;
+    assertEquals([nodes, keys], [["n0"], [101]]);
+    return [mistake, places];
+  };
+  assertEquals(describe({ calls: [] }), ["uncalled-on-timeout", [lineOf(30)]]);
+  assertEquals(describe({ replyMs: 1900, calls: [] }), ["uncalled-on-reply", [
+    lineOf(20),
+  ]]);
+  assertEquals(describe({ replyMs: 2100, calls: [] }), [
+    "uncalled-on-late-reply",
+    [],
+  ]);
+});
+
+Deno.test("calls: of several missing calls, the clearest one is shown", () => {
+  const [late, answered, lost] = [{ replyMs: 2100, calls: [] }, {
+    replyMs: 10,
+    calls: [],
+  }, { calls: [] }];
+  assertEquals(failure([late, answered, lost])?.keys, [102]);
+  assertEquals(failure([late, answered])?.keys, [101]);
+});
+
+Deno.test("calls: no method is blamed if two classes have one, but two nodes may report the same", () => {
+  const placesWith = (line: number) => {
+    const events = [30, line].map((line) => ({
+      kind: "reaper" as const,
+      place: lineOf(line),
+    }));
+    return failure([{ calls: [] }], { events })?.places;
+  };
+  assertEquals([placesWith(30), placesWith(50)], [[lineOf(30)], []]);
+});
+
+Deno.test("calls: a node gets time to call a callback that it has removed", () => {
+  const uncalled = { calls: [] };
+  assertEquals(mistake(uncalled, { countsMs: [4000] }), undefined);
+  assertEquals(mistake(uncalled, { countsMs: [4000, 4200] }), undefined);
+  assertEquals(mistake(uncalled, { countsMs: [2900, 8000] }), undefined);
+  assertEquals(
+    mistake(uncalled, { countsMs: [4000, 5200], graceMs: 500 }),
+    undefined,
+  );
+  assertEquals(
+    mistake(uncalled, { countsMs: [4000, 5200] }),
+    "uncalled-on-timeout",
+  );
+});
+
+Deno.test("calls: a second call fails, with the times and the lines of both", () => {
+  const twice = failure([{
+    replyMs: 700,
+    calls: [[700, ok(0)], [2400, null]],
+  }]);
+  assertEquals(
+    [twice?.mistake, twice?.text, twice?.places],
+    [
+      "called-twice",
+      "n0 called the callback of the RPC with the 'msg_id' 100 twice: after 0.7 s, and again after 2.4 s",
+      [lineOf(2), lineOf(1)],
+    ],
+  );
+  const thrice = failure([{
+    calls: [[2000, null], [2500, null], [3000, null]],
+  }]);
+  assertEquals(thrice?.text.includes(" 3 times: "), true);
+});
+
+Deno.test("calls: a timeout may have any form, but must not come early or look like a success", () => {
+  for (
+    const given of [[null], [ERROR], [UNKNOWN], [], [null, UNKNOWN], [{
+      type: "timeout",
+    }]]
+  ) {
+    assertEquals(mistake({ calls: [[2000, ...given]] }), undefined);
+    assertEquals(mistake({ calls: [[1900, ...given]] }), "called-early");
+  }
+  assertEquals(
+    mistake({ calls: [[2400, { type: "echo_ok" }]] }),
+    "wrong-argument",
+  );
+});
+
+Deno.test("calls: an answered callback gets its own reply, in any form", () => {
+  const answered = (...given: Argument[]) =>
+    mistake({ replyMs: 700, calls: [[700, ...given]] });
+  for (
+    const given of [[ok(0)], [UNKNOWN], [null, ok(0)], [{
+      type: "echo_ok",
+      echo: null,
+    }]]
+  ) {
+    assertEquals(answered(...given), undefined);
+  }
+  for (const given of [[ok(5)], [null], [ERROR], []]) {
+    assertEquals(answered(...given), "wrong-argument");
+  }
+});
+
+Deno.test("calls: a refusal may become any error, but no success", () => {
+  const refused = (given: Argument) =>
+    mistake({ replyMs: 700, isRefused: true, calls: [[700, given]] });
+  assertEquals([ERROR, null, UNKNOWN, ok(0)].map(refused), [
+    undefined,
+    undefined,
+    undefined,
+    "wrong-argument",
+  ]);
+});
+
+Deno.test("calls: a reply that meets the reaper may win or lose", () => {
+  for (const given of [ok(0), null]) {
+    assertEquals(mistake({ replyMs: 2200, calls: [[2200, given]] }), undefined);
+  }
+});
+
+Deno.test("timestamps: an entry fails if it is still there after a count that follows its deadline", () => {
+  const seenAt = (atMs: number, oldestId: number): Sent => ({
+    ...EXPIRED,
+    atMs,
+    oldestId,
+  });
+  const found = (later: Sent[], graceMs = 0) =>
+    failure([EXPIRED, ...later], { countsMs: [3400, 9000], graceMs });
+  assertEquals(
+    found([seenAt(100, 100), seenAt(4000, 100)])?.text,
+    "n0 removed the callback of the RPC with the 'msg_id' 100, but its entry in 'callback_times' was still there after 4.0 s",
+  );
+  assertEquals(found([seenAt(100, 100), seenAt(4000, 100)], 500), undefined);
+  // No input came between the deadline and the last sighting.
+  assertEquals(found([seenAt(100, 100), seenAt(3300, 100)]), undefined);
+  // The table has keys of its own, which equal an old msg_id for a moment.
+  assertEquals(found([seenAt(3500, 100), seenAt(4000, 100)]), undefined);
+});
+
+/** Returns the events of scans that have each called two callbacks. */
+function scans(...results: number[]): Setting {
+  const events = results.map((result, i) => ({
+    kind: "scan" as const,
+    result,
+    calls: 2,
+    allCalls: 2 * i + 2,
+  }));
+  return { events };
+}
+
+Deno.test("reported number: a scan returns its own number or a running total", () => {
+  const outcomes = [scans(), scans(2, 2), scans(2, 4), scans(2, 4, 2)].map((
+    setting,
+  ) => outcomeOf("reported-number", [ANSWERED, EXPIRED], setting));
+  assertEquals(outcomes, [undefined, "pass", "pass", "fail"]);
+  assertEquals(
+    failure([EXPIRED], scans(2, 0))?.text,
+    "reap_expired_callbacks returned 0, but it had called 2 callbacks",
+  );
+});
+
+Deno.test("reported number: it isn't checked if a reply may have taken a callback from a scan", () => {
+  const withReplyAfter = (replyMs: number) =>
+    outcomeOf("reported-number", [{ ...EXPIRED, replyMs }], scans(3));
+  assertEquals([2200, 3100].map(withReplyAfter), [undefined, "fail"]);
+});
+
+Deno.test("idle reaping: a timeout away from any input passes, and an overdue one after a silence is a hint", () => {
+  const idle = (ageMs: number, countsMs: number[], graceMs = 0) =>
+    outcomeOf("idle-reaping", [{ calls: [[ageMs, null]] }], {
+      countsMs,
+      graceMs,
+    });
+  assertEquals(idle(2400, [4000]), "pass");
+  assertEquals(idle(2400, [2390]), undefined);
+  assertEquals(idle(2400, [2410]), undefined);
+  assertEquals(idle(3400, [3400]), "fail");
+  assertEquals(idle(3400, [3400], 500), undefined);
+  assertEquals(idle(3400, [2500, 3400]), undefined);
+  assertEquals(outcomeOf("idle-reaping", [ANSWERED]), undefined);
+});
