@@ -7,6 +7,7 @@ import type {
   SearchFacts,
   SearchResult,
 } from "../report/terminal/command_result.ts";
+import { remedyMissingEntry } from "../diagnosis/analysis/missing_entry.ts";
 import type { Grade } from "../diagnosis/analysis/ending.ts";
 import {
   findCrash,
@@ -442,7 +443,9 @@ export class Search {
 /** Whether a run ended in an error that names its line, and whose fix Gyre knows. */
 function hasKnownError(result: TestResult): boolean {
   const error = findCrash(result) ?? findDeadThread(result);
-  return hasStack(error) && findKnownFix(error?.text) !== undefined;
+  if (!hasStack(error)) return false;
+  return (findKnownFix(error?.text) ?? remedyMissingEntry(result)) !==
+    undefined;
 }
 
 /**

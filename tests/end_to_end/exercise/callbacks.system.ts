@@ -17,6 +17,7 @@ const SOLUTION = Deno.readTextFileSync(
   new URL("solutions/thread.py", import.meta.url),
 );
 const TEST = "test --virtual-time --seed 1";
+const ROUNDS = 10;
 const CALLBACK = "lambda reply: None";
 const ON_TIMEOUT = 'callback({"type": "error", "code": 0})';
 const SIGNATURE = "def async_rpc(self, dest, body, callback):";
@@ -219,10 +220,9 @@ for (const minor of byForm([9], MINORS)) {
 
   // A watch searches four seeds in a row.
   for (const [name, [verdict, ...changes]] of Object.entries(RACES)) {
-    const rounds = byForm(3, 10);
-    test(`at most one of ${rounds} short searches misses ${name}`, async () => {
+    test(`at most one of ${ROUNDS} short searches misses ${name}`, async () => {
       const misses: string[] = [];
-      for (let round = 0; round < rounds; round++) {
+      for (let round = 0; round < ROUNDS; round++) {
         const text = await gyre(
           `sim --seed ${1 + 4 * round} --seeds 4 --shrink-seconds 0`,
           changes,

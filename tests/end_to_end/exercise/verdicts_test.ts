@@ -236,7 +236,7 @@ Deno.test("callbacks: a wrong count gets the fix for its mistake", async () => {
   );
   match(
     await textOf(solution(1000)),
-    /\nFix: store each callback and the present time/,
+    /\nFix: store each callback and its time/,
   );
 });
 

@@ -1,5 +1,5 @@
 /** The runs of seeds, and their shrinking. A printed command must repeat its run after an update of Gyre. */
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { SCRIPT_FAULTS } from "../../../lib/tools/runner/script.ts";
 import type { Cut } from "../../../lib/tools/search/engine.ts";
 import {
@@ -243,7 +243,7 @@ Deno.test("no cut is tried once the time is over", async () => {
 });
 
 Deno.test("runs: every other seed of the callback exercise aims at the reaper, with input at any moment", () => {
-  const exercise = spaceOf(["-w", "callbacks"]);
+  const exercise = spaceOf("-w callbacks");
   const runs = [7, 8, 9, 10].map((seed) => drawRun(exercise, seed));
   assertEquals(runs.map(({ aimsAtReaper }) => aimsAtReaper), [
     undefined,
@@ -254,5 +254,5 @@ Deno.test("runs: every other seed of the callback exercise aims at the reaper, w
   const times = runs[1]!.script.requests.map(({ atMs }) => atMs);
   const gaps = times.slice(1).map((ms, i) => ms - times[i]!);
   assert(times.at(-1)! > 3500 && Math.max(...gaps) < 200);
-  assertEquals(drawRun(spaceOf(["3c"]), 8).aimsAtReaper, undefined);
+  assertEquals(drawRun(spaceOf("3c"), 8).aimsAtReaper, undefined);
 });

@@ -1,8 +1,8 @@
 /** Explains a Python error about the entry of an RPC that a node has already removed. */
 import { MIN_LIFETIME_MS } from "../../../testing/checkers/callback_counts.ts";
 import type { Remedy } from "../../../testing/explain/detectors/cause.ts";
-import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import type { TestResult } from "../../runner/result.ts";
+import { tableOf } from "../../runner/trace.ts";
 import { findCrash } from "./node_error.ts";
 
 /** Captures the key of a `KeyError`, if that is a number. */
@@ -13,19 +13,18 @@ const MISSING_KEY = /\bKeyError: (\d+)\b/;
  * an RPC in a table, and two steps could have removed it by then. Any earlier, the
  * node may never have stored the entry.
  */
-export function remedyMissingEntry(
-  { result, table, history }: Subject & { result: TestResult },
-): Remedy | undefined {
+export function remedyMissingEntry(result: TestResult): Remedy | undefined {
   const error = findCrash(result) ?? result.threadError;
   const [, key] = MISSING_KEY.exec(error?.text ?? "") ?? [];
-  const isExercise = history.some(({ f }) => f === "fire");
+  const isExercise = result.history.some(({ f }) => f === "fire");
   if (error === undefined || key === undefined || !isExercise) return undefined;
   const msgId = Number(key);
-  const rpc = table.internal.find(({ src, body }) =>
+  const { internal } = tableOf(result);
+  const rpc = internal.find(({ src, body }) =>
     src === error.node && body.msg_id === msgId
   );
   if (rpc === undefined) return undefined;
-  const replies = table.internal.filter(({ dest, body, sentMs }) =>
+  const replies = internal.filter(({ dest, body, sentMs }) =>
     dest === error.node && body.in_reply_to === msgId && sentMs <= error.atMs
   );
   const mayHaveExpired = error.atMs - rpc.sentMs >= MIN_LIFETIME_MS;

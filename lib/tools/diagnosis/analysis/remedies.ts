@@ -42,7 +42,7 @@ export function findRemedy(
     return { kind: "mend-reaper", mistake };
   }
   if (waitedForPeer(result, table)) return { kind: "reply-first" };
-  return remedyMissingEntry(run) ?? remedyErrorReply(run);
+  return remedyMissingEntry(result) ?? remedyErrorReply(run);
 }
 
 /** Chooses a remedy for a node that passed a store's "key does not exist" on to its client. */

@@ -14,17 +14,17 @@ export const CALLBACK_FIXES: Readonly<Record<CallbackMistake, string>> = {
     "count only the callbacks that are in the table now, and register one for each RPC",
   "extra-reply": "ignore a reply whose 'in_reply_to' is not in the table",
   "expires-early":
-    "store each callback and the present time under the 'msg_id' of its own RPC. Remove it only for its own reply, or if the present time minus its timestamp exceeds 2 s. Check the unit, and the direction of the comparison",
+    "store each callback and its time under its own RPC's 'msg_id'. Remove it only for its reply, or if now minus that time exceeds 2 s: check the comparison, the unit and the clock",
   "keeps-answered":
     "when any reply comes, even an error, remove the callback that is stored under its 'in_reply_to'. That must be the 'msg_id' of the RPC, not of the client's request",
   "keeps-some":
     "remove each callback when its reply comes, or else 2 s after its RPC",
   "never-reaps":
-    "start a thread, task or timer that scans every 500 ms, and that nothing blocks. It must remove each callback if the present time minus its timestamp exceeds 2 s, in the same unit and on the same clock",
+    "start a thread, task or timer that scans every 500 ms, and that nothing blocks. It must remove a callback if now minus its timestamp exceeds 2 s: check the order, the unit and the clock",
   "stops-reaping":
     "repeat the scan for as long as the node runs: start a timer again each time, and don't leave the loop when nothing is pending",
   "reaps-late":
-    "scan at least twice a second, and let each scan remove all callbacks that are older than 2 s. Check for a larger or rounded threshold, and for a loop that skips entries or ends early",
+    "scan twice a second, and let each scan remove all callbacks that are older than 2 s. Look for a larger or rounded threshold, and for a loop that skips entries or ends early",
   "uncalled-on-timeout":
     "when the reaper removes a callback, call it with a timeout error or None",
   "uncalled-on-reply":

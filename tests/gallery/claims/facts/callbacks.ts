@@ -7,9 +7,13 @@ import type { Message, Run } from "../run.ts";
 /** The words of a headline that each fix needs, by the fix's first words. */
 const HEADLINES: Readonly<Record<string, RegExp>> = {
   "start a thread, task or timer": /expired callbacks are never removed/,
-  "store each callback and the present time": /none may expire before/,
+  "store each callback and its time": /none may expire before/,
   "when the reaper removes a callback": /never called it/,
 };
+
+function headlineOf({ story }: Run): string {
+  return story.headline?.line ?? "";
+}
 
 function rpcWith(run: Run, id: string): Message | undefined {
   return internal(run).find(({ src, body }) =>
@@ -39,8 +43,8 @@ export const CALLBACKS = {
       ),
       labels(
         "the RPC of that callback",
-        ({ body }, { story }) =>
-          RegExp(`'msg_id' ${body.msg_id}\\b`).test(story.headline.line),
+        ({ body }, run) =>
+          RegExp(`'msg_id' ${body.msg_id}\\b`).test(headlineOf(run)),
       ),
     ],
   },
@@ -70,7 +74,7 @@ export const CALLBACKS = {
       );
       return start === undefined
         ? undefined
-        : HEADLINES[start]!.test(run.story.headline.line);
+        : HEADLINES[start]!.test(headlineOf(run));
     }],
   },
   "skip-removed": {
