@@ -22,9 +22,9 @@ export const CALLBACK_FIXES: Readonly<Record<CallbackMistake, string>> = {
   "never-reaps":
     "start a thread, task or timer that scans every 500 ms, and that nothing blocks. It must remove a callback if now minus its timestamp exceeds 2 s: check the order, the unit and the clock",
   "stops-reaping":
-    "repeat the scan for as long as the node runs: start a timer again each time, and don't leave the loop when nothing is pending",
+    "repeat the scan for as long as the node runs, even without input: start a timer again each time, and don't leave the loop when nothing is pending",
   "reaps-late":
-    "scan twice a second, and let each scan remove all callbacks that are older than 2 s. Look for a larger or rounded threshold, and for a loop that skips entries or ends early",
+    "scan twice a second, even without input, and remove all callbacks that are older than 2 s. Look for a larger or rounded threshold, and for a loop that skips entries or ends early",
   "uncalled-on-timeout":
     "when the reaper removes a callback, call it with a timeout error or None",
   "uncalled-on-reply":
