@@ -381,6 +381,8 @@ export interface Wait {
   /** The operation, such as "sync.Mutex.Lock" or "chan send". */
   call: string;
   isLock: boolean;
+  /** The line at which the same thread has already taken that lock. */
+  takenAt?: Frame;
 }
 
 /** The stacks that a runtime prints on a signal. */

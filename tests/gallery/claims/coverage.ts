@@ -8,6 +8,7 @@ export const KINDS_OF_PROGRAMS = [
   "mishandled-callback",
   "mutual-wait",
   "needless-wait",
+  "nested-lock",
   "node-call",
   "null-reads",
   "pitfall",

@@ -6,6 +6,7 @@
 import { RUNTIMES } from "../../languages/runtimes.ts";
 import { findLockWaits } from "../analysis/stuck.ts";
 import { createNotes } from "../words/note.ts";
+import { findNestedLock } from "./nested_lock.ts";
 import { MAX_PLACES, repeatMarks } from "./places.ts";
 import type { StackRule } from "./rule.ts";
 
@@ -25,7 +26,9 @@ export const FORGOTTEN_LOCK: StackRule = {
       })
     ),
   caveats({ result, stacks, lines }) {
-    const knowsHolder = Boolean(lines?.unreleased?.length);
+    const knowsHolder = Boolean(
+      lines?.unreleased?.length || findNestedLock(result),
+    );
     if (knowsHolder || !findLockWaits(result, stacks?.node)) return [];
     return createNotes("innocent-waits", WAITS_MAY_BE_INNOCENT);
   },

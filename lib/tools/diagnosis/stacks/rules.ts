@@ -11,6 +11,7 @@ import {
   UNCAUGHT_ERROR,
 } from "./errors.ts";
 import { FORGOTTEN_LOCK } from "./forgotten_lock.ts";
+import { NESTED_LOCK } from "./nested_lock.ts";
 import { STUCK_THREADS } from "./stuck_threads.ts";
 import { REPEAT_LINES } from "./repeat_lines.ts";
 import { CALLBACK_LINES } from "./callback_lines.ts";
@@ -27,6 +28,7 @@ export const STACK_RULES: readonly StackRule[] = [
   LOGGED_ERROR,
   CALLBACK_LINES,
   // The line that took a lock matters more than those that wait for it.
+  NESTED_LOCK,
   FORGOTTEN_LOCK,
   STUCK_THREADS,
   REPEAT_LINES,

@@ -26,6 +26,7 @@ export type PlaceKind =
   | "thread-error"
   | "logged-error"
   | "unreleased-lock"
+  | "nested-lock"
   | "waits"
   | "runs"
   | "handles"

@@ -24,6 +24,7 @@ import {
 } from "../shared/stacks.ts";
 import { removeStaleCaches } from "./bytecode.ts";
 import { interpreterOf } from "./environment.ts";
+import { findOwnHold } from "./held_lock.ts";
 import { importRootOf } from "./imports.ts";
 import { isLibrary } from "./libraries.ts";
 import { probe } from "./probe.ts";
@@ -186,14 +187,17 @@ function framesOf(lines: readonly string[]): Frame[] {
  * frames, so only the source line shows that a thread is taking one.
  */
 function waitOf(lines: readonly string[]): Wait | undefined {
-  const [frame, called] = findInnermostOwnFrame(framesOf(lines));
+  const frames = framesOf(lines);
+  const [frame, called] = findInnermostOwnFrame(frames);
   if (frame === undefined) return undefined;
   // Only a semaphore has a frame called "acquire", and idle workers wait for
   // semaphores.
   if (called?.name === "acquire") return undefined;
   const [call] = LOCK.exec(readSourceLine(frame)) ?? [];
   if (call === undefined) return undefined;
-  return { frame, call: call.replace(/:$/, ""), isLock: true };
+  const wait = { frame, call: call.replace(/:$/, ""), isLock: true };
+  const takenAt = findOwnHold(frames.filter(({ isOwn }) => isOwn));
+  return takenAt ? { ...wait, takenAt } : wait;
 }
 
 /** Whether a thread computes: it neither waits for a lock, nor is idle. */

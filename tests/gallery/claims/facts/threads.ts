@@ -266,6 +266,31 @@ export const THREADS = {
       ),
     ],
   },
+  "nested-lock": {
+    fact:
+      "Both marked lines have the same `with` statement, and the node left a request open.",
+    except: "that one is inside the other",
+    checks: [
+      says(
+        "a thread of {node} waits at {file}:{count} for a lock that it has taken at {file}:{count2}",
+        (run, { node, count, count2 }) => {
+          const [waiting, holding] = [count, count2].map((line) =>
+            run.story.places.find((place) => place.line === +line)
+          );
+          return waiting && holding && leftRequest(run, node) &&
+            codeAt(waiting, run).trim() === codeAt(holding, run).trim();
+        },
+      ),
+      says(
+        "a thread can't take a threading.Lock twice. {advice}",
+        (run) => run.story.places.some(({ kind }) => kind === "nested-lock"),
+      ),
+      marksLine(
+        "Took the same lock",
+        (place, run) => /^\s*with /.test(codeAt(place, run)),
+      ),
+    ],
+  },
   "innocent-waits": {
     fact: "A marked line waits for a lock, and none is marked as its holder.",
     checks: [
