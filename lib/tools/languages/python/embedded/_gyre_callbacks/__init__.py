@@ -1,7 +1,7 @@
 """Watches the callbacks of the exercise's method async_rpc.
 
-../../callbacks.ts describes the record. The other files are loaded only when the program
-defines that method.
+../../callbacks.ts describes the record. The other files are loaded only when the
+program defines that method.
 """
 
 from __future__ import annotations

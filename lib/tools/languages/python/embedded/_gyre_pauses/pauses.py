@@ -49,7 +49,7 @@ usual_interval = sys.getswitchinterval()
 repaid_at = 0.0
 # How often threads have come to each line, by file and line.
 visits: dict[tuple[str, int], int] = {}
-# For each line, the time of its last visit, and the number of visits since its last rest.
+# For each line, the time of its last visit, and the visits since its last rest.
 activity: dict[tuple[str, int], tuple[float, int]] = {}
 # The kinds of code in which pauses were left out.
 gaps: set[str] = set()
