@@ -14,7 +14,6 @@ import type {
   Argument,
   Call,
   CallbackEvent,
-  Definition,
   Registration,
 } from "./callback_events.ts";
 import type { CallbackMistake, SourceLine } from "./facts.ts";
@@ -160,47 +159,33 @@ export function wasAnsweredInTime(rpc: Rpc): boolean {
 /** Finds a callback that is due, but was never called. One that has no reply comes first. */
 export function findMissingCall(
   dueRpcs: readonly WatchedRpc[],
-  events: readonly CallbackEvent[],
 ): Problem | undefined {
   const uncalled = dueRpcs.filter(({ calls }) => calls.length === 0);
   const rpc = uncalled.find(({ repliedAt }) => repliedAt.length === 0) ??
     uncalled.find(wasAnsweredInTime) ?? uncalled[0];
   if (rpc === undefined) return undefined;
-  const text = `${rpc.trigger.node} removed ${
-    nameCallback(rpc)
-  }, but never called it`;
-  if (rpc.repliedAt.length === 0) {
-    const reaper = findDefinition(events, "reaper");
-    return callProblem(rpc, "uncalled-on-timeout", text, [reaper]);
-  }
-  if (wasAnsweredInTime(rpc)) {
-    const handler = findDefinition(events, "reply-handler");
-    return callProblem(rpc, "uncalled-on-reply", text, [handler]);
-  }
-  return callProblem(rpc, "uncalled-on-late-reply", text, []);
+  const text = `${describeRemoval(rpc)}, but never called it`;
+  return callProblem(rpc, nameMissingCall(rpc), text);
 }
 
-/** Returns the place of a method, unless several classes have one. */
-function findDefinition(
-  events: readonly CallbackEvent[],
-  kind: Definition["kind"],
-): SourceLine | null {
-  const places = events.flatMap((event) =>
-    event.kind === kind ? event.place : []
-  );
-  // Each node reports the same definitions.
-  const isUnique =
-    new Set(places.map(({ file, line }) => `${file}:${line}`)).size === 1;
-  return isUnique ? places[0] ?? null : null;
+function nameMissingCall(rpc: Rpc): CallbackMistake {
+  if (rpc.repliedAt.length === 0) return "uncalled-on-timeout";
+  return wasAnsweredInTime(rpc)
+    ? "uncalled-on-reply"
+    : "uncalled-on-late-reply";
 }
 
 /** Returns the start of a sentence about a call. */
-export function describeCall(rpc: Rpc): string {
+function describeCall(rpc: Rpc): string {
   return `${rpc.trigger.node} called ${nameCallback(rpc)}`;
 }
 
-/** Names the callback of an RPC, as the object of a sentence. */
-export function nameCallback({ msgId }: Rpc): string {
+/** Returns the start of a sentence about a callback that is no longer pending. */
+export function describeRemoval(rpc: Rpc): string {
+  return `${rpc.trigger.node} removed ${nameCallback(rpc)}`;
+}
+
+function nameCallback({ msgId }: Rpc): string {
   return `the callback of the RPC with the 'msg_id' ${msgId}`;
 }
 
@@ -209,7 +194,7 @@ export function callProblem(
   { trigger, msgId }: Rpc,
   mistake: CallbackMistake,
   text: string,
-  places: readonly (SourceLine | null)[],
+  places: readonly (SourceLine | null)[] = [],
 ): Problem {
   return problem("mishandled-callback", [], text, {
     nodes: [trigger.node],

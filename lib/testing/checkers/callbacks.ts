@@ -25,12 +25,9 @@ import {
   showsRemovalByReply,
 } from "./callback_counts.ts";
 import type { CallbackEvent } from "./callback_events.ts";
+import { withMethods } from "./callback_methods.ts";
 import { findWrongCount } from "./callback_mistakes.ts";
-import {
-  checkIdleReaping,
-  checkReportedNumber,
-  findKeptTimestamp,
-} from "./callback_upkeep.ts";
+import { findKeptTimestamp } from "./callback_timestamps.ts";
 import {
   type Problem,
   problem,
@@ -108,7 +105,7 @@ export function checkCallbacks(
     const mistake = findFailedRequest(entries) ?? findWrongRpc(fires, seenRpcs);
     if (mistake) return mistake;
     return isNonEmpty(counts) ? findWrongCount(counts, rpcs) ?? [] : [];
-  });
+  }).map((mistake) => withMethods(mistake, events));
   const insideNodes = problems.length > 0
     ? []
     : nodes.flatMap((node) => checkInsideNode(node, events, graceMs));
@@ -117,21 +114,6 @@ export function checkCallbacks(
     ...insideNodes,
     ...checkCoverage(nodes.flatMap(({ counts }) => counts), nodeIds),
   ];
-}
-
-/** Checks the requirements that the exercise states too loosely for a failure. */
-export function checkReaperHabits(
-  history: readonly HistoryEntry[],
-  seenRpcs: RpcsByEcho,
-  graceMs = 0,
-  events: readonly CallbackEvent[] = [],
-): Finding[] {
-  const nodes = splitByNode(history, seenRpcs, graceMs);
-  const whileIdle = nodes.flatMap(({ entries, rpcs }) =>
-    checkIdleReaping(joinEvents(rpcs, events), rpcs, entries, graceMs)
-  );
-  const allRpcs = nodes.flatMap(({ rpcs }) => rpcs);
-  return [...checkReportedNumber(allRpcs, events), ...whileIdle];
 }
 
 function splitByNode(
@@ -159,9 +141,9 @@ function checkInsideNode(
 ): Finding[] {
   const watched = joinEvents(rpcs, events);
   const mistake = findWrongCall(watched) ??
-    findMissingCall(listDueRpcs(watched, counts, graceMs), events) ??
+    findMissingCall(listDueRpcs(watched, counts, graceMs)) ??
     findKeptTimestamp(watched, counts, graceMs);
-  if (mistake) return toFailures("calls", [mistake]);
+  if (mistake) return toFailures("calls", [withMethods(mistake, events)]);
   const called = watched.filter(({ calls }) => calls.length > 0);
   const isProven = called.length === rpcs.length &&
     called.some(wasAnsweredInTime) &&

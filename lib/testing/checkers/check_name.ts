@@ -40,7 +40,6 @@ export type CheckName =
   | "callbacks"
   | "calls"
   | "reported-number"
-  | "idle-reaping"
   | "proof"
   | "linearizable"
   | "succeeded"

@@ -94,8 +94,7 @@ export type CallbackMistake =
   | "called-early"
   | "wrong-argument"
   | "keeps-timestamps"
-  | "wrong-number"
-  | "reaps-on-input";
+  | "wrong-number";
 
 /** A line of a node's source. */
 export interface SourceLine {
@@ -139,6 +138,6 @@ export interface Facts {
   detail?: string;
   /** The likely mistake, in the callback exercise. */
   mistake?: CallbackMistake;
-  /** The lines that called a callback, or the method that should have called it. */
+  /** The lines that called a callback, or else the methods whose job was not done. */
   places?: readonly SourceLine[];
 }

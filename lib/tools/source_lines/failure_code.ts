@@ -89,6 +89,10 @@ export class FailureCode {
     if (lead === "background") {
       return this.#text.background().filter((part) => !this.#helpers.has(part));
     }
+    if ("place" in lead) {
+      const part = this.#text.functionAt(lead.place);
+      return part ? [part] : [];
+    }
     switch (lead.verb) {
       case "sent":
         return this.#findSenders(lead.message.m);

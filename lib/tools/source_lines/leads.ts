@@ -21,6 +21,7 @@ import { isSentWhileServing } from "../../testing/explain/messages/serving.ts";
 import type { Mark, Role } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Failed } from "../diagnosis/examine.ts";
+import type { Place } from "../languages/shared/place.ts";
 
 /**
  * The thing that some code did with a message. "could-send" stands for code
@@ -32,6 +33,8 @@ type Verb = "sent" | "handled" | "could-send";
 export type Lead =
   /** The code that did something with a message. */
   | { verb: Verb; message: TracedMessage }
+  /** The function at a place that a checker has named. */
+  | { place: Place }
   /** The code that runs in threads and timers. */
   | "background"
   /** The main loop, which reads the input. */
@@ -75,9 +78,14 @@ export function findLeads(run: Failed): Lead[] {
   ];
 }
 
-/** Leads to the background work if the check of callbacks has failed, because a timer must remove expired ones. */
+/**
+ * If a check of callbacks has failed, leads to the methods that it names, and to the
+ * background work, because a timer may remove expired callbacks.
+ */
 function reaperLeads({ problem }: Failed): Lead[] {
-  return isFromCheck(problem, "callbacks", "calls") ? ["background"] : [];
+  if (!isFromCheck(problem, "callbacks", "calls")) return [];
+  const { places = [] } = problem;
+  return [...places.map((place) => ({ place })), "background"];
 }
 
 /** Leads to the code that wrote and spread the data, if a wrong reply only repeats its node's input. */

@@ -22,6 +22,13 @@ const CALLBACK = "lambda reply: None";
 const ON_TIMEOUT = 'callback({"type": "error", "code": 0})';
 const SIGNATURE = "def async_rpc(self, dest, body, callback):";
 const NEVER_CALLS: Change = [ON_TIMEOUT, "pass"];
+const WITHOUT_THREAD: Change[] = [
+  ["threading.Thread(target=node.reap_forever, daemon=True).start()", ""],
+  [
+    "    message = json",
+    "    node.reap_expired_callbacks()\n    message = json",
+  ],
+];
 
 const defining = (
   code: string,
@@ -64,6 +71,11 @@ const MISTAKES: Record<string, [verdict: RegExp, ...Change[]]> = {
       "> self.reap_threshold and msg_id in self.callbacks:",
     ],
   ],
+  "a scan before each message has the wrong unit": [
+    /^Invalid: .* never removed[^]*, in reap_expired_callbacks\n/,
+    ...WITHOUT_THREAD,
+    ["= 2.0", "= 2000"],
+  ],
   "the reaper returns the number that remains": [
     /^Valid, with 1 hint[^]*Hint: reap_expired_callbacks returned/,
     ["return len(expired)", "return len(self.callbacks)"],
@@ -105,6 +117,7 @@ const WATCHED: Record<string, Change[]> = {
     ),
     [CALLBACK, "node.done"],
   ],
+  "a scan before each message, and no thread": WITHOUT_THREAD,
   "a reaper that leaves the calls to other threads": [[
     ON_TIMEOUT,
     "threading.Thread(target=callback, args=[None]).start()",

@@ -89,7 +89,10 @@ for (const { name, source } of chosen) {
     SURVIVORS[key]!.includes(name)
   );
   Deno.test(`${unchecked ? "survives" : "fails"}: ${name}`, async () => {
-    let { code, text } = await gyre(TEST, source);
+    let { code, text } = await gyre(
+      unchecked ? `${TEST} --verbose` : TEST,
+      source,
+    );
     if (unchecked) {
       assertEquals(code, 0, text);
       return assertStringIncludes(text.split("Not checked:")[1]!, unchecked);

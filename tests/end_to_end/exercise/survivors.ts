@@ -1,18 +1,12 @@
 /** The mutants that pass, by the words in "Not checked" that cover their difference. The groups are model-labelled. */
 export const SURVIVORS: Readonly<Record<string, readonly string[]>> = {
-  "an answered one is called": [
-    "thread.py:38 callback is not None → False",
-    "thread.py:39 callback(body) → pass",
-    "sweep.py:50 callbacks[reply_to](body) → pass",
-  ],
-  "an expired callback is called": [
-    "thread.py:46 expired.append(self.callbacks[msg_id]) → pass",
-    "thread.py:50 callback({'type': 'error', 'code': 0}) → pass",
+  "whether each callback is called": [
     "tasks.py:29 callback(TimeoutError()) → pass",
     "timers.py:31 callback(outcome) → pass",
     "sweep.py:25 callback(None) → pass",
+    "sweep.py:50 callbacks[reply_to](body) → pass",
   ],
-  "reports how many it reaped": [
+  "logs how many it reaped": [
     "thread.py:57 reaped > 0 → True",
     "thread.py:57 reaped > 0 → False",
     "thread.py:57 reaped > 0 → reaped < 0",
@@ -44,7 +38,7 @@ export const SURVIVORS: Readonly<Record<string, readonly string[]>> = {
   "unknown or malformed requests": [
     "thread.py:73 body['type'] == 'send_fire_forget' → True",
   ],
-  "memory that the counts leave out": [
+  "other memory": [
     "timers.py:30 timer.cancel() → pass",
   ],
 };

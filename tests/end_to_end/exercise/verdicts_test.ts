@@ -232,7 +232,7 @@ Deno.test("an uncaught error of a thread is a hint if the test passes, even a st
 Deno.test("callbacks: a wrong count gets the fix for its mistake", async () => {
   match(
     await textOf(solution(Infinity)),
-    /\nFix: start a thread, task or timer/,
+    /\nFix: make sure that a scan runs/,
   );
   match(
     await textOf(solution(1000)),

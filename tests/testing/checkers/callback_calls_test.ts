@@ -5,11 +5,9 @@ import type {
   Argument,
   CallbackEvent,
 } from "../../../lib/testing/checkers/callback_events.ts";
-import {
-  checkCallbacks,
-  checkReaperHabits,
-} from "../../../lib/testing/checkers/callbacks.ts";
+import { checkCallbacks } from "../../../lib/testing/checkers/callbacks.ts";
 import type { Finding } from "../../../lib/testing/checkers/history.ts";
+import { checkReportedNumber } from "../../../lib/testing/checkers/reported_number.ts";
 import { historyOf } from "./history.ts";
 
 /** An RPC. Its `msg_id` is 100 more than its position. */
@@ -83,7 +81,7 @@ function check(
     events,
   );
   assertEquals(counts?.outcome, "pass", counts?.text);
-  return [...others, ...checkReaperHabits(history, seen, graceMs, events)];
+  return [...others, ...checkReportedNumber(events)];
 }
 
 function failure(rpcs: Sent[], setting?: Setting): Finding | undefined {
@@ -133,7 +131,7 @@ Deno.test("calls: a missing call names its RPC, and the method that should have 
   ]]);
   assertEquals(describe({ replyMs: 2100, calls: [] }), [
     "uncalled-on-late-reply",
-    [],
+    [lineOf(20), lineOf(30)],
   ]);
 });
 
@@ -278,25 +276,4 @@ Deno.test("reported number: a scan returns its own number or a running total", (
     failure([EXPIRED], scans(2, 0))?.text,
     "reap_expired_callbacks returned 0, but it had called 2 callbacks",
   );
-});
-
-Deno.test("reported number: it isn't checked if a reply may have taken a callback from a scan", () => {
-  const withReplyAfter = (replyMs: number) =>
-    outcomeOf("reported-number", [{ ...EXPIRED, replyMs }], scans(3));
-  assertEquals([2200, 3100].map(withReplyAfter), [undefined, "fail"]);
-});
-
-Deno.test("idle reaping: a timeout away from any input passes, and an overdue one after a silence is a hint", () => {
-  const idle = (ageMs: number, countsMs: number[], graceMs = 0) =>
-    outcomeOf("idle-reaping", [{ calls: [[ageMs, null]] }], {
-      countsMs,
-      graceMs,
-    });
-  assertEquals(idle(2400, [4000]), "pass");
-  assertEquals(idle(2400, [2390]), undefined);
-  assertEquals(idle(2400, [2410]), undefined);
-  assertEquals(idle(3400, [3400]), "fail");
-  assertEquals(idle(3400, [3400], 500), undefined);
-  assertEquals(idle(3400, [2500, 3400]), undefined);
-  assertEquals(outcomeOf("idle-reaping", [ANSWERED]), undefined);
 });

@@ -6,7 +6,7 @@
 import type { SendBody } from "../../../core/node/node.ts";
 import { plural } from "../../../util/plural.ts";
 import { MAX_LIFETIME_MS } from "../../checkers/callback_counts.ts";
-import { checkCallbacks, checkReaperHabits } from "../../checkers/callbacks.ts";
+import { checkCallbacks } from "../../checkers/callbacks.ts";
 import type { CheckName } from "../../checkers/check_name.ts";
 import { checkEcho } from "../../checkers/echo.ts";
 import type {
@@ -14,6 +14,7 @@ import type {
   HistoryEntry,
   Operation,
 } from "../../checkers/history.ts";
+import { checkReportedNumber } from "../../checkers/reported_number.ts";
 import {
   countAcknowledged,
   type TestWorkload,
@@ -48,14 +49,11 @@ const INNER_REQUIREMENTS: readonly { check: CheckName; text: string }[] = [
     check: "reported-number",
     text: "whether the node counts the callbacks that it reaps",
   },
-  {
-    check: "idle-reaping",
-    text: "whether the node also reaps while it is idle",
-  },
 ];
 /** The details that the exercise leaves open. */
 const OPEN_DETAILS = [
   "whether the node logs how many it reaped",
+  "whether it also reaps while it is idle",
   "when a callback goes between 2 and 3 s",
   "the reaper's CPU time",
   "a wall clock that jumps",
@@ -158,10 +156,9 @@ export const CALLBACKS_FLAGS = {
  * Creates the `callbacks` workload for `gyre test`. A simulated peer receives
  * the RPCs.
  */
-export function callbacksTest(
-  { nodeIds, pauseToleranceMs, callbackEvents, seed, aimsAtReaper = false }:
-    WorkloadOptions,
-): TestWorkload {
+export function callbacksTest(options: WorkloadOptions): TestWorkload {
+  const { nodeIds, pauseToleranceMs, seed, aimsAtReaper = false } = options;
+  const callbackEvents = options.callbackEvents ?? (() => []);
   const target = new CallbackTarget(nodeIds, seed, { aimsAtReaper });
   // The payload carries the operation's index, which links the RPC to the history.
   const fire = (index: number): Operation => ({
@@ -170,8 +167,9 @@ export function callbacksTest(
   });
   const mayBeInFlight = ({ f, index, status }: HistoryEntry) =>
     f === "fire" && status !== "fail" && !target.rpcs.has(index);
-  // `check` finds these, because only then is the history on the target's clock.
-  let habits: Finding[] = [];
+  // A scan may count a callback that an aimed reply takes from it at the last moment.
+  const checkNumber = () =>
+    aimsAtReaper ? [] : checkReportedNumber(callbackEvents());
   return {
     ...callbacksWorkload,
     generate(random, index) {
@@ -205,16 +203,18 @@ export function callbacksTest(
       return MAX_LIFETIME_MS + RECOVERY_MARGIN_MS + (pauseToleranceMs?.() ?? 0);
     },
     peer: target,
-    check(history) {
-      const graceMs = pauseToleranceMs?.();
-      const events = callbackEvents?.();
-      habits = checkReaperHabits(history, target.rpcs, graceMs, events);
-      return [
-        ...checkCallbacks(history, target.rpcs, nodeIds, graceMs, events),
-        ...habits.filter(({ outcome }) => outcome === "pass"),
-      ];
-    },
-    checkBeyondMaelstrom: () => habits,
+    check: (history) => [
+      ...checkCallbacks(
+        history,
+        target.rpcs,
+        nodeIds,
+        pauseToleranceMs?.(),
+        callbackEvents(),
+      ),
+      ...checkNumber().filter(({ outcome }) => outcome === "pass"),
+    ],
+    // The exercise doesn't say how to report the number, so a wrong one is only a hint.
+    checkBeyondMaelstrom: checkNumber,
     isProvisional({ kind }, history) {
       const isFailedRequest = kind === "unavailable" || kind === "no-progress";
       // Only the final count proves that a callback was removed.

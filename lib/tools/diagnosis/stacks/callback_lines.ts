@@ -1,13 +1,11 @@
 /** Marks the source lines that called a callback wrongly, or should have called it. */
 import type { CallbackMistake } from "../../../testing/checkers/facts.ts";
+import type { TestResult } from "../../runner/result.ts";
 import { listProblems } from "../analysis/problems.ts";
+import type { SourceMark } from "../story/story.ts";
 import { type Remark, stackMarks } from "./places.ts";
 import type { StackRule } from "./rule.ts";
 
-const MISSING_CALLS: readonly (CallbackMistake | undefined)[] = [
-  "uncalled-on-timeout",
-  "uncalled-on-reply",
-];
 const AT_METHOD: Remark = {
   kind: "callback-call",
   label: "Should call the callback",
@@ -15,20 +13,29 @@ const AT_METHOD: Remark = {
 };
 const AT_CALL: Remark = { kind: "callback-call", label: "Called the callback" };
 
+/** For any other mistake, the places are only worth reading. */
+const REMARKS: Readonly<Partial<Record<CallbackMistake, Remark>>> = {
+  "uncalled-on-timeout": AT_METHOD,
+  "uncalled-on-reply": AT_METHOD,
+  "called-twice": AT_CALL,
+  "called-early": AT_CALL,
+  "wrong-argument": AT_CALL,
+};
+
 /** The rule for the lines that the watch of a node's callbacks has recorded. */
 export const CALLBACK_LINES: StackRule = {
-  places({ result }) {
-    // A thread may have died before it came to a correct call.
-    if (result.threadError) return [];
-    const [{ mistake, places = [] } = {}] = listProblems(result);
-    const remark = MISSING_CALLS.includes(mistake) ? AT_METHOD : AT_CALL;
-    // Both calls of a callback may come from the same line.
-    const distinct = new Map(
-      places.map((place) => [`${place.file}:${place.line}`, place]),
-    );
-    return [...distinct.values()].flatMap((place) =>
-      stackMarks([place], remark)
-    );
-  },
-  hasLines: ({ problem: { places = [] } }) => places.length > 0,
+  places: ({ result }) => markCalls(result),
+  hasLines: ({ result }) => markCalls(result).length > 0,
 };
+
+function markCalls(result: TestResult): SourceMark[] {
+  const [{ mistake, places = [] } = {}] = listProblems(result);
+  const remark = mistake && REMARKS[mistake];
+  // A thread may have died before it came to a correct call.
+  if (remark === undefined || result.threadError) return [];
+  // Both calls of a callback may come from the same line.
+  const distinct = new Map(
+    places.map((place) => [`${place.file}:${place.line}`, place]),
+  );
+  return [...distinct.values()].flatMap((place) => stackMarks([place], remark));
+}

@@ -20,11 +20,11 @@ export const CALLBACK_FIXES: Readonly<Record<CallbackMistake, string>> = {
   "keeps-some":
     "remove each callback when its reply comes, or else 2 s after its RPC",
   "never-reaps":
-    "start a thread, task or timer that scans every 500 ms, and that nothing blocks. It must remove a callback if now minus its timestamp exceeds 2 s: check the order, the unit and the clock",
+    "make sure that a scan runs, before each message or every 500 ms. It must remove a callback if now minus its timestamp exceeds 2 s: check the order, the unit and the clock",
   "stops-reaping":
-    "repeat the scan for as long as the node runs, even without input: start a timer again each time, and don't leave the loop when nothing is pending",
+    "keep scanning for as long as the node runs, before each message or every 500 ms. Start a timer again each time, and don't leave the loop when nothing is pending",
   "reaps-late":
-    "scan twice a second, even without input, and remove all callbacks that are older than 2 s. Look for a larger or rounded threshold, and for a loop that skips entries or ends early",
+    "scan before each message or every 500 ms, and remove all callbacks that are older than 2 s. Look for a larger or rounded threshold, and for a loop that skips entries or ends early",
   "uncalled-on-timeout":
     "when the reaper removes a callback, call it with a timeout error or None",
   "uncalled-on-reply":
@@ -40,6 +40,4 @@ export const CALLBACK_FIXES: Readonly<Record<CallbackMistake, string>> = {
   "keeps-timestamps":
     "remove the entry in 'callback_times' with its callback, after a reply and after a timeout",
   "wrong-number": "return the number of callbacks that this scan has removed",
-  "reaps-on-input":
-    "the exercise asks for a periodic scan, so run the reaper in a thread or timer, and not only when a message comes",
 };

@@ -6,7 +6,7 @@ import type { Message, Run } from "../run.ts";
 
 /** The words of a headline that each fix needs, by the fix's first words. */
 const HEADLINES: Readonly<Record<string, RegExp>> = {
-  "start a thread, task or timer": /expired callbacks are never removed/,
+  "make sure that a scan runs": /expired callbacks are never removed/,
   "store each callback and its time": /none may expire before/,
   "when the reaper removes a callback": /never called it/,
 };

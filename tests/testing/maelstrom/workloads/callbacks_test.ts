@@ -111,3 +111,27 @@ Deno.test("callbacks workload: the verdict counts the RPCs", () => {
     "both sample cases match, the counts were right for 1 RPC, and the count after the last deadline was 0",
   );
 });
+
+Deno.test("callbacks workload: a wrong number is a hint, unless replies are aimed at the scan", () => {
+  const outcomes = (result: number, aimsAtReaper: boolean) => {
+    const callbackEvents =
+      () => [{ kind: "scan" as const, result, calls: 2, allCalls: 2 }];
+    const workload = create("callbacks", { callbackEvents, aimsAtReaper });
+    return [workload.check([]), workload.checkBeyondMaelstrom!([])].map((
+      findings,
+    ) => findings.find(({ check }) => check === "reported-number")?.outcome);
+  };
+  assertEquals(outcomes(2, false), ["pass", "pass"]);
+  assertEquals(outcomes(3, false), [undefined, "fail"]);
+  assertEquals(outcomes(3, true), [undefined, undefined]);
+});
+
+Deno.test("callbacks workload: a pass claims the calls only if it has checked them", () => {
+  const workload = create("callbacks");
+  const claimsCalls = (...checks: string[]) => [
+    workload.summary([], new Set(checks)).includes("called once"),
+    !workload.listUnchecked!(new Set(checks)).major.join().includes("called"),
+  ];
+  assertEquals(claimsCalls("reported-number"), [false, false]);
+  assertEquals(claimsCalls("calls"), [true, true]);
+});

@@ -164,7 +164,7 @@ Deno.test("unchecked: a test that has missed some duties also names the other co
   const findings = [
     finding({ outcome: "pass", kind: "unchecked", text: "late replies" }),
   ];
-  const checks = ["calls", "reported-number", "idle-reaping"].map((check) =>
+  const checks = ["calls", "reported-number"].map((check) =>
     finding({ outcome: "pass", check })
   );
   assertEquals(uncheckedNotes(endedWith(["1"])), []);
@@ -175,7 +175,7 @@ Deno.test("unchecked: a test that has missed some duties also names the other co
       note,
     ) => [noteText(note), note.suggests]),
     [
-      "Not checked: late replies, as this run had too few requests; races between messages, sleeps and threads. --verbose lists 6 more.",
+      "Not checked: late replies, as this run had too few requests; races between messages, sleeps and threads. --verbose lists 7 more.",
       ["sim", "leaks"],
     ],
   );

@@ -54,6 +54,6 @@ def is_like_exercise(owner: type) -> bool:
 
 def find_own_method(owner: type, name: str) -> Any:
     """Returns a plain method from the user's code, or None."""
-    method = vars(owner).get(name)
+    method: Any = vars(owner).get(name)
     is_plain = type(method) is FUNCTION_TYPE
     return method if is_plain and is_own(method.__code__.co_filename) else None
