@@ -151,6 +151,35 @@ export function listDueRpcs(
   return rpcs.filter(({ trigger }) => removed.has(trigger));
 }
 
+/**
+ * Finds a callback that was called long after a count that it should have left. Among
+ * many pending RPCs, the counts alone can hide that.
+ *
+ * @param counts All counts of the node, in order.
+ */
+export function findLateCall(
+  rpcs: readonly WatchedRpc[],
+  counts: readonly CallbackCount[],
+  graceMs: number,
+): Problem | undefined {
+  for (const rpc of rpcs) {
+    const { trigger, calls: [call] } = rpc;
+    // A node may reap only when it gets input.
+    const chance = counts.find(({ expired }) =>
+      expired.some((one) => one.trigger === trigger)
+    );
+    if (call === undefined || chance === undefined) continue;
+    const dueMs = chance.entry.completedAt + CALL_DELAY_MS + graceMs;
+    if (trigger.invokedAt + call.ageMs <= dueMs) continue;
+    return callProblem(
+      rpc,
+      "called-late",
+      `${describeCall(rpc)} only after ${formatAge(call.ageMs)}`,
+    );
+  }
+  return undefined;
+}
+
 /** Whether a reply certainly came before an RPC's deadline. */
 export function wasAnsweredInTime(rpc: Rpc): boolean {
   return firstReplyAt(rpc) < rpc.trigger.invokedAt + MIN_LIFETIME_MS;

@@ -38,6 +38,14 @@ export interface Scan {
   allCalls: number;
 }
 
+/** An error has ended a call of `reap_expired_callbacks`, and the node has called it again. */
+export interface CaughtError {
+  kind: "caught-error";
+  /** For example "KeyError: 4". */
+  text: string;
+  place: SourceLine | null;
+}
+
 /** The node has defined `reap_expired_callbacks` or `handle_reply`. */
 export interface Definition {
   kind: "reaper" | "reply-handler";
@@ -45,4 +53,9 @@ export interface Definition {
 }
 
 /** An event inside a node. */
-export type CallbackEvent = Registration | Call | Scan | Definition;
+export type CallbackEvent =
+  | Registration
+  | Call
+  | Scan
+  | CaughtError
+  | Definition;

@@ -1,5 +1,6 @@
-/** Points from a mistake in the callback exercise to the methods that have that job. */
+/** Points from a mistake in the callback exercise to the code that has that job. */
 import type { CallbackEvent, Definition } from "./callback_events.ts";
+import { findCaughtError } from "./callback_scans.ts";
 import type { CallbackMistake, SourceLine } from "./facts.ts";
 import type { Problem } from "./finding.ts";
 
@@ -10,6 +11,7 @@ const METHODS: Readonly<Partial<Record<CallbackMistake, readonly Method[]>>> = {
   "never-reaps": ["reaper"],
   "stops-reaping": ["reaper"],
   "reaps-late": ["reaper"],
+  "called-late": ["reaper"],
   "uncalled-on-timeout": ["reaper"],
   "extra-reply": ["reply-handler"],
   "keeps-answered": ["reply-handler"],
@@ -19,12 +21,25 @@ const METHODS: Readonly<Partial<Record<CallbackMistake, readonly Method[]>>> = {
   "uncalled-on-late-reply": ["reply-handler", "reaper"],
 };
 
-/** Adds the places of the responsible methods to a problem, if the node has them. */
+/**
+ * Adds the places of the responsible methods to a problem, if the node has them. If
+ * the reaper has left something undone after an error, it adds that error instead.
+ */
 export function withMethods(
   problem: Problem,
   events: readonly CallbackEvent[],
 ): Problem {
   const methods = problem.mistake ? METHODS[problem.mistake] ?? [] : [];
+  const error = findCaughtError(events);
+  const isUndone = methods.includes("reaper") &&
+    problem.mistake !== "expires-early";
+  if (error && isUndone) {
+    return {
+      ...problem,
+      ...error,
+      text: `${problem.text}. Also, ${error.text}`,
+    };
+  }
   const places = methods.flatMap((method) =>
     findDefinition(method, events) ?? []
   );

@@ -26,11 +26,15 @@ export function findKeptTimestamp(
 ): Problem | undefined {
   for (const rpc of rpcs) {
     const sightings = rpcs.filter(({ oldestId }) => oldestId === rpc.msgId);
-    if (!isNonEmpty(sightings)) continue;
+    const [call] = rpc.calls;
+    if (!isNonEmpty(sightings) || call === undefined) continue;
     // The time counts from the first sighting, because the table may have other keys than `msg_id`s.
     const firstSeenMs = sightings[0].trigger.completedAt;
     const lastSeenMs = lastItem(sightings).trigger.invokedAt;
-    const deadlineMs = firstSeenMs + MAX_LIFETIME_MS + graceMs;
+    // Only the call proves that the callback itself is gone.
+    const calledMs = rpc.trigger.completedAt + call.ageMs;
+    const deadlineMs = Math.max(firstSeenMs + MAX_LIFETIME_MS, calledMs) +
+      graceMs;
     // A node may reap only when it gets input.
     const hadChance = counts.some(({ entry }) =>
       deadlineMs < entry.invokedAt && entry.completedAt < lastSeenMs

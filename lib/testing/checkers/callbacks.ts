@@ -8,6 +8,7 @@ import { ErrorCode } from "../../util/errors.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
 import {
+  findLateCall,
   findMissingCall,
   findWrongCall,
   joinEvents,
@@ -142,6 +143,7 @@ function checkInsideNode(
   const watched = joinEvents(rpcs, events);
   const mistake = findWrongCall(watched) ??
     findMissingCall(listDueRpcs(watched, counts, graceMs)) ??
+    findLateCall(watched, counts, graceMs) ??
     findKeptTimestamp(watched, counts, graceMs);
   if (mistake) return toFailures("calls", [withMethods(mistake, events)]);
   const called = watched.filter(({ calls }) => calls.length > 0);

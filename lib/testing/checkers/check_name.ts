@@ -40,6 +40,7 @@ export type CheckName =
   | "callbacks"
   | "calls"
   | "reported-number"
+  | "scan-errors"
   | "proof"
   | "linearizable"
   | "succeeded"

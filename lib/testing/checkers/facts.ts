@@ -92,6 +92,8 @@ export type CallbackMistake =
   | "uncalled-on-late-reply"
   | "called-twice"
   | "called-early"
+  | "called-late"
+  | "scan-fails"
   | "wrong-argument"
   | "keeps-timestamps"
   | "wrong-number";

@@ -6,6 +6,7 @@ import { formatSeconds, formatValue } from "../../testing/explain/phrases.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
+import { findKnownFix } from "../languages/runtimes.ts";
 import { Exercised, type UnsharedCommit } from "../runner/exercised.ts";
 import type { TestResult } from "../runner/result.ts";
 import { exitHints } from "../runner/samples/words.ts";
@@ -107,8 +108,10 @@ export function checkHints(
 ): Note[] {
   const byCheck = groupBy(problems, ({ check }) => check);
   return [...byCheck].flatMap(([check, [firstProblem]]) => {
-    const { text, mistake } = firstProblem;
-    const fix = mistake ? `. Fix: ${CALLBACK_FIXES[mistake]}` : "";
+    const { text, mistake, detail } = firstProblem;
+    const fix = mistake
+      ? `. Fix: ${findKnownFix(detail) ?? CALLBACK_FIXES[mistake]}`
+      : "";
     const lines = (text + fix + suffix).split("\n");
     return hint("strict-check", lines).map((note) => ({ ...note, check }));
   });

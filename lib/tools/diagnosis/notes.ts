@@ -170,6 +170,7 @@ function adviceNotes(run: Case): Note[] {
     error,
     run.result.threadError?.text,
     findLoggedError(run.result)?.text,
+    run.problem.mistake === "scan-fails" ? run.problem.detail : undefined,
   );
   return fix
     ? [{ label: "Fix", kind: "known-error", text: `${fix}.` }]

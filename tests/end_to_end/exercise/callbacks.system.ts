@@ -22,6 +22,10 @@ const CALLBACK = "lambda reply: None";
 const ON_TIMEOUT = 'callback({"type": "error", "code": 0})';
 const SIGNATURE = "def async_rpc(self, dest, body, callback):";
 const NEVER_CALLS: Change = [ON_TIMEOUT, "pass"];
+const CATCHES_ERRORS: Change = [
+  "reaped = self.reap_expired_callbacks()",
+  "try: reaped = self.reap_expired_callbacks()\n            except Exception: continue",
+];
 const WITHOUT_THREAD: Change[] = [
   ["threading.Thread(target=node.reap_forever, daemon=True).start()", ""],
   [
@@ -75,6 +79,17 @@ const MISTAKES: Record<string, [verdict: RegExp, ...Change[]]> = {
     /^Invalid: .* never removed[^]*, in reap_expired_callbacks\n/,
     ...WITHOUT_THREAD,
     ["= 2.0", "= 2000"],
+  ],
+  "a caught error ends each scan": [
+    /^Invalid: .* ended reap_expired_callbacks: RuntimeError: dictionary changed[^]*> 44 \|[^]*The scan ended here[^]*Fix: .*copy/,
+    ["list(self.callback_times.items())", "self.callback_times.items()"],
+    CATCHES_ERRORS,
+  ],
+  "one scan ends with a caught error": [
+    /^Valid, with 1 hint[^]*Hint: the program caught .*: KeyError: 7\. Fix: correct/,
+    ["expired = []", "expired = [{}[7] for _ in once]"],
+    defining("once = iter([1])"),
+    CATCHES_ERRORS,
   ],
   "the reaper returns the number that remains": [
     /^Valid, with 1 hint[^]*Hint: reap_expired_callbacks returned/,

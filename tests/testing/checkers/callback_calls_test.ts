@@ -7,7 +7,7 @@ import type {
 } from "../../../lib/testing/checkers/callback_events.ts";
 import { checkCallbacks } from "../../../lib/testing/checkers/callbacks.ts";
 import type { Finding } from "../../../lib/testing/checkers/history.ts";
-import { checkReportedNumber } from "../../../lib/testing/checkers/reported_number.ts";
+import { checkReportedNumber } from "../../../lib/testing/checkers/callback_scans.ts";
 import { historyOf } from "./history.ts";
 
 /** An RPC. Its `msg_id` is 100 more than its position. */
@@ -235,6 +235,50 @@ Deno.test("calls: a reply that meets the reaper may win or lose", () => {
   for (const given of [ok(0), null]) {
     assertEquals(mistake({ replyMs: 2200, calls: [[2200, given]] }), undefined);
   }
+});
+
+Deno.test("calls: a callback must be called soon after the first count that follows its deadline", () => {
+  const calledAfter = (ageMs: number, setting?: Setting) =>
+    mistake({ calls: [[ageMs, null]] }, setting);
+  assertEquals([calledAfter(4900), calledAfter(5100)], [
+    undefined,
+    "called-late",
+  ]);
+  assertEquals(calledAfter(5100, { graceMs: 500 }), undefined);
+  assertEquals(calledAfter(8000, { countsMs: [8000] }), undefined);
+});
+
+Deno.test("calls: a caught error explains what a scan has left undone, but no other mistake", () => {
+  const events: CallbackEvent[] = [{
+    kind: "caught-error",
+    text: "KeyError:\n4",
+    place: lineOf(9),
+  }];
+  const undone = failure([{ calls: [] }], { events });
+  assertEquals([undone?.mistake, undone?.detail, undone?.places], [
+    "scan-fails",
+    "KeyError: 4",
+    [lineOf(9)],
+  ]);
+  assertEquals(
+    mistake({ replyMs: 10, calls: [] }, { events }),
+    "uncalled-on-reply",
+  );
+  assertEquals(mistake(EXPIRED, { events }), undefined);
+});
+
+Deno.test("timestamps: an entry may stay for as long as its callback does", () => {
+  const sightings = [100, 4000].map((atMs) => ({
+    ...EXPIRED,
+    atMs,
+    oldestId: 100,
+  }));
+  assertEquals(
+    failure([{ calls: [[4200, null]] }, ...sightings], {
+      countsMs: [3400, 9000],
+    }),
+    undefined,
+  );
 });
 
 Deno.test("timestamps: an entry fails if it is still there after a count that follows its deadline", () => {

@@ -14,7 +14,10 @@ import type {
   HistoryEntry,
   Operation,
 } from "../../checkers/history.ts";
-import { checkReportedNumber } from "../../checkers/reported_number.ts";
+import {
+  checkReportedNumber,
+  checkScanErrors,
+} from "../../checkers/callback_scans.ts";
 import {
   countAcknowledged,
   type TestWorkload,
@@ -214,7 +217,8 @@ export function callbacksTest(options: WorkloadOptions): TestWorkload {
       ...checkNumber().filter(({ outcome }) => outcome === "pass"),
     ],
     // The exercise doesn't say how to report the number, so a wrong one is only a hint.
-    checkBeyondMaelstrom: checkNumber,
+    checkBeyondMaelstrom:
+      () => [...checkNumber(), ...checkScanErrors(callbackEvents())],
     isProvisional({ kind }, history) {
       const isFailedRequest = kind === "unavailable" || kind === "no-progress";
       // Only the final count proves that a callback was removed.

@@ -1,4 +1,4 @@
-/** Marks the source lines that called a callback wrongly, or should have called it. */
+/** Marks the source lines that called a callback wrongly, or kept a node from calling it. */
 import type { CallbackMistake } from "../../../testing/checkers/facts.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { listProblems } from "../analysis/problems.ts";
@@ -20,6 +20,7 @@ const REMARKS: Readonly<Partial<Record<CallbackMistake, Remark>>> = {
   "called-twice": AT_CALL,
   "called-early": AT_CALL,
   "wrong-argument": AT_CALL,
+  "scan-fails": { kind: "callback-call", label: "The scan ended here" },
 };
 
 /** The rule for the lines that the watch of a node's callbacks has recorded. */

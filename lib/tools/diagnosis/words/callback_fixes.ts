@@ -35,6 +35,10 @@ export const CALLBACK_FIXES: Readonly<Record<CallbackMistake, string>> = {
     "remove a callback from the table first, and call it once, only if it was still there. With threads, look it up and remove it under one lock",
   "called-early":
     "store the callback, and call it only when its reply comes, or after 2 s",
+  "called-late":
+    "let each scan call all expired callbacks, without waiting in between. If you catch errors in the scan, log them, because they may end it early",
+  "scan-fails":
+    "correct the cause of that error. Catching it still skips the rest of the scan",
   "wrong-argument":
     "pass a callback the reply to its own RPC, or a timeout error or None if it has expired",
   "keeps-timestamps":

@@ -135,3 +135,15 @@ Deno.test("callbacks workload: a pass claims the calls only if it has checked th
   assertEquals(claimsCalls("reported-number"), [false, false]);
   assertEquals(claimsCalls("calls"), [true, true]);
 });
+
+Deno.test("callbacks workload: an error that the program has caught is a hint", () => {
+  const callbackEvents =
+    () => [{ kind: "caught-error" as const, text: "KeyError: 4", place: null }];
+  const hints = create("callbacks", { callbackEvents }).checkBeyondMaelstrom!(
+    [],
+  );
+  assertEquals(hints.map(({ outcome, detail }) => [outcome, detail]), [[
+    "fail",
+    "KeyError: 4",
+  ]]);
+});

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import sys
-from os.path import abspath
 
-from _gyre_files import is_own
 from _gyre_isolation.imports import StandardImports
-from _gyre_isolation.originals import get_ident, monotonic
+from _gyre_isolation.originals import monotonic
 
 from . import FUNCTION_TYPE, find_own_method
+from .places import find_caller, place_of
 from .record import record
+from .scans import count_call, note_unwatched_callback, watch_scans
 from .stand_in import METHOD_TYPE, StandIn
 
 with StandardImports():
@@ -18,20 +18,13 @@ with StandardImports():
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from types import CodeType, FrameType
-    from typing import Any, Callable
-
-    Function = Callable[..., Any]
+    from typing import Any
 
 REAPER = "reap_expired_callbacks"
 REPLY_HANDLER = "handle_reply"
 
 # The operations whose callbacks are watched.
 operations: set[int] = set()
-has_unwatched_callbacks = False
-# The number of callbacks that the reaper's present run has called, by its thread.
-calls_in_scan: dict[int, int] = {}
-calls_in_all_scans = 0
 
 
 def watch_class(owner: type) -> None:
@@ -64,20 +57,18 @@ def watch_rpcs(async_rpc: Any) -> StandIn:
 
 def watch_callback(node: Any, body: Any, callback: Any) -> Any:
     """Returns a stand-in for the callback of an RPC that the test has asked for."""
-    global has_unwatched_callbacks
     if type(callback) is StandIn:
         return callback  # A subclass passes it on to its parent.
     operation = operation_of(body)
     if operation is None or operation in operations or not is_function(callback):
-        has_unwatched_callbacks = True
+        note_unwatched_callback()
         return callback
     operations.add(operation)
     start = monotonic()
     record({"kind": "rpc", "operation": operation, "oldestId": find_oldest_id(node)})
 
     def call(*args: Any, **keywords: Any) -> Any:
-        if get_ident() in calls_in_scan:
-            calls_in_scan[get_ident()] += 1
+        count_call()
         event = {
             "kind": "call",
             "operation": operation,
@@ -89,27 +80,6 @@ def watch_callback(node: Any, body: Any, callback: Any) -> Any:
         return callback(*args, **keywords)
 
     return StandIn(callback, call)
-
-
-def watch_scans(reaper: Any) -> StandIn:
-    def call(*args: Any, **keywords: Any) -> Any:
-        global calls_in_all_scans
-        thread = get_ident()
-        if thread in calls_in_scan:
-            return reaper(*args, **keywords)  # A subclass calls its parent.
-        calls_in_scan[thread] = 0
-        try:
-            result = reaper(*args, **keywords)
-        finally:
-            calls = calls_in_scan.pop(thread)
-        calls_in_all_scans += calls
-        # A reaper that has called nothing may have left that to another thread.
-        if type(result) is int and calls > 0 and not has_unwatched_callbacks:
-            scan = {"result": result, "calls": calls, "allCalls": calls_in_all_scans}
-            record({"kind": "scan", **scan})
-        return result
-
-    return StandIn(reaper, call)
 
 
 def is_function(callback: Any) -> bool:
@@ -146,14 +116,3 @@ def describe(argument: Any) -> dict[str, Any] | None:
     body = inner if type(inner) is dict else argument
     name = body.get("type")
     return {"type": name if type(name) is str else None, "echo": operation_of(body)}
-
-
-def find_caller(frame: FrameType | None) -> dict[str, Any] | None:
-    while frame and not is_own(frame.f_code.co_filename):
-        frame = frame.f_back
-    return place_of(frame.f_code, frame.f_lineno) if frame else None
-
-
-def place_of(code: CodeType, line: int | None = None) -> dict[str, Any]:
-    file = abspath(code.co_filename)
-    return {"file": file, "line": line or code.co_firstlineno, "name": code.co_name}
