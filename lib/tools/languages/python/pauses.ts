@@ -26,7 +26,7 @@ export interface PausePlan {
   maxMs: number;
   /**
    * If set, a line pauses only in its first few visits after no thread has come to
-   * it for this long.
+   * it for this long. `share` then applies to those visits, and not to lines.
    */
   restMs?: number;
   /**

@@ -55,7 +55,11 @@ const STYLES: readonly Pick<PausePlan, "share" | "maxMs">[] = [
  * busy, so the lines that have rested are those of a background loop. A pause lasts
  * about as long as the gap between two inputs.
  */
-const AFTER_REST: Omit<PausePlan, "seed"> = { share: 1, maxMs: 16, restMs: 80 };
+const AFTER_REST: Omit<PausePlan, "seed"> = {
+  share: 0.5,
+  maxMs: 16,
+  restMs: 80,
+};
 
 /** Returns the environment with which a node loads the package and its plan. */
 type Loader = (env: Variables, plan: PausePlan) => Variables;

@@ -27,7 +27,7 @@ PERIOD = 0.1
 # After a rest, they may come closer together, so that they last for a whole scan.
 PERIOD_AFTER_REST = 0.4
 # So many visits follow a rest. Only the later ones are inside a loop on that line.
-VISITS_AFTER_REST = 3
+VISITS_AFTER_REST = 8
 # After this many switch points, the node runs at full speed again. A busy loop, which
 # would keep the GIL for the interval below, uses them up within a moment.
 MAX_POINTS = 50_000
@@ -103,10 +103,14 @@ def reach(code: CodeType, line: int | None) -> None:
         return
     place = (code.co_filename, line)
     visit = visits[place] = visits.get(place, 0) + 1
-    is_chosen = draw(line, 0) < plan["share"]
+    if "restMs" in plan:
+        # A negative visit gives a draw that is independent of the one in `pause`.
+        is_chosen = has_rested(place) and draw(line, -visit) < plan["share"]
+    else:
+        is_chosen = draw(line, 0) < plan["share"]
     experiment = plan.get("experiment")
     if experiment is None:
-        if is_chosen and ("restMs" not in plan or has_rested(place)):
+        if is_chosen:
             pause("hold", line, visit)
         return
     file = os.path.abspath(code.co_filename)
