@@ -38,19 +38,15 @@ export function joinEvents(
 ): WatchedRpc[] {
   const registrations = events.filter((event) => event.kind === "rpc");
   const allCalls = events.filter((event) => event.kind === "call");
-  return rpcs.filter(({ trigger }) => trigger.status === "ok").flatMap(
-    (rpc) => {
-      const isOwn = ({ operation }: { operation: number }) =>
-        operation === rpc.trigger.index;
-      const registration = registrations.find(isOwn);
-      if (registration === undefined) return [];
-      return {
-        ...rpc,
-        calls: allCalls.filter(isOwn),
-        oldestId: registration.oldestId,
-      };
-    },
-  );
+  const acknowledged = rpcs.filter(({ trigger }) => trigger.status === "ok");
+  return acknowledged.flatMap((rpc) => {
+    const isOwn = (event: Registration | Call) =>
+      event.operation === rpc.trigger.index;
+    const registration = registrations.find(isOwn);
+    if (registration === undefined) return [];
+    const { oldestId } = registration;
+    return { ...rpc, calls: allCalls.filter(isOwn), oldestId };
+  });
 }
 
 /** Finds the first callback that was called twice, too early, or with a wrong argument. */
@@ -75,10 +71,10 @@ function explainRepeatedCall(
 ): Problem {
   const { length } = rpc.calls;
   const times = length === 2 ? "twice" : `${length} times`;
-  const ages = `after ${formatAge(first.ageMs)}, and again after ${
-    formatAge(second.ageMs)
-  }`;
-  const text = `${describeCall(rpc)} ${times}: ${ages}`;
+  const [age, nextAge] = [first, second].map(({ ageMs }) => formatAge(ageMs));
+  const text = `${
+    describeCall(rpc)
+  } ${times}: after ${age}, and again after ${nextAge}`;
   return callProblem(rpc, "called-twice", text, [second.place, first.place]);
 }
 
@@ -87,15 +83,14 @@ function explainOnlyCall(rpc: WatchedRpc, call: Call): Problem | undefined {
   const blame = (mistake: CallbackMistake, detail: string) =>
     callProblem(rpc, mistake, `${describeCall(rpc)} ${detail}`, [call.place]);
   const hasReply = rpc.repliedAt.length > 0;
+  const age = formatAge(call.ageMs);
   const isEarly = call.ageMs < MIN_LIFETIME_MS;
   const success = call.arguments.find(isSuccess);
 
   if (isEarly && !hasReply) {
     return blame(
       "called-early",
-      `after ${
-        formatAge(call.ageMs)
-      }, although it had no reply and had not expired`,
+      `after ${age}, although it had no reply and had not expired`,
     );
   }
   if (success && (!hasReply || rpc.isRefused)) {
@@ -111,9 +106,7 @@ function explainOnlyCall(rpc: WatchedRpc, call: Call): Problem | undefined {
   if (isEarly && !rpc.isRefused && call.arguments.every(isTimeout)) {
     return blame(
       "wrong-argument",
-      `after ${
-        formatAge(call.ageMs)
-      }, but without the reply, although it had not expired`,
+      `after ${age}, but without the reply, although it had not expired`,
     );
   }
   return undefined;
@@ -171,11 +164,8 @@ export function findLateCall(
     if (call === undefined || chance === undefined) continue;
     const dueMs = chance.entry.completedAt + CALL_DELAY_MS + graceMs;
     if (trigger.invokedAt + call.ageMs <= dueMs) continue;
-    return callProblem(
-      rpc,
-      "called-late",
-      `${describeCall(rpc)} only after ${formatAge(call.ageMs)}`,
-    );
+    const text = `${describeCall(rpc)} only after ${formatAge(call.ageMs)}`;
+    return callProblem(rpc, "called-late", text);
   }
   return undefined;
 }

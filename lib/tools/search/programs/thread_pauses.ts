@@ -32,7 +32,7 @@ import { memoized } from "../../../util/memoized.ts";
 /** The longest pause, in ms. It equals the longest stall of a whole node. */
 const MAX_PAUSE_MS = 90;
 /**
- * Pauses take at most a quarter of a node's time, plus one pause and 25 ms. So
+ * Pauses take at most a quarter of a node's time, plus about 115 ms. So
  * they delay a step that takes a second by at most this many ms.
  */
 const MAX_DELAY_MS = 500;
