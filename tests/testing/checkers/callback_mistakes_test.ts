@@ -247,7 +247,7 @@ Deno.test("callbacks: each wrong count has the mistake that its words describe",
     ],
   };
   assertEquals(
-    Object.values(runs).map((steps) => check(steps)[0]?.mistake),
+    Object.values(runs).map((steps) => `${check(steps)[0]?.mistake}`),
     Object.keys(runs),
   );
 });

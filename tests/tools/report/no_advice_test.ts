@@ -53,6 +53,26 @@ function crashing(program: FakeProgram, error: string): FakeProgram {
     altered(program, "read", () => (node.crash(error), NEVER))(node);
 }
 
+/** Solves the callback exercise, but its reaper dies of an error before it has removed anything. */
+function withDeadReaper(error: string): FakeProgram {
+  return (node) => {
+    let pending = 0;
+    node.sleep(2500).then(() => {
+      const log = [
+        "Exception in thread reaper:",
+        '  File "a.py", line 7, in reap',
+        error,
+      ];
+      for (const line of log) node.options.onLog?.(line);
+    });
+    return ({ type, target, payload }) => {
+      if (type === "pending_count") return { count: pending };
+      node.call(target, payload).then(() => pending--);
+      return { pending: ++pending };
+    };
+  };
+}
+
 const offByOne = (program: FakeProgram) =>
   altered(program, "read", ({ value }) => ({ value: value + 1 }));
 const COUNTER = "4 --latency 10 --time-limit 0.5";
@@ -347,6 +367,20 @@ const OPPOSITES: Record<Remedy["kind"] | "windows", Opposite> = {
       `No handler for {"body":{"type":"tell_ok","in_reply_to":7}}`,
     ),
     says: "No handler",
+  },
+  "mend-reaper": {
+    name: "its reaper is correct, but has died",
+    args: "-w callbacks",
+    program: withDeadReaper("ValueError: no"),
+    says: "died of ValueError",
+    not: "Fix: make sure that a scan runs",
+  },
+  "skip-removed": {
+    name: "the missing key belongs to no RPC",
+    args: "-w callbacks",
+    program: withDeadReaper("KeyError: 5000"),
+    says: "died of KeyError",
+    not: "may have removed already",
   },
   "windows": {
     name: "it opens a missing file",

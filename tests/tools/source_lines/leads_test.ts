@@ -13,9 +13,12 @@ import {
 
 /** Returns each kind of lead once, in the order of its first appearance. */
 async function leadsOf(args: string, program: FakeProgram): Promise<string> {
-  const leads = findLeads(await observe(args, program)).map((lead) =>
-    typeof lead === "string" ? lead : `${lead.verb} ${lead.message.body.type}`
-  );
+  const leads = findLeads(await observe(args, program)).map((lead) => {
+    if (typeof lead === "string") return lead;
+    return "place" in lead
+      ? `line ${lead.place.line}`
+      : `${lead.verb} ${lead.message.body.type}`;
+  });
   return [...new Set(leads)].join(", ");
 }
 
