@@ -29,6 +29,13 @@ export async function provideEnvironment(
   minor: number,
 ): Promise<string | undefined> {
   const environment = `${FOLDER}/3.${minor}`;
+  // Several test files may ask at once.
+  await Deno.mkdir(FOLDER, { recursive: true });
+  using lock = await Deno.open(`${environment}.lock`, {
+    create: true,
+    write: true,
+  });
+  await lock.lock(true);
   const python = `${environment}/bin/python3`;
   if (!await runs(python, "-m", "pip", "--version")) {
     const base = await provideInterpreter(minor);
