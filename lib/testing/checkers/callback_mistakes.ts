@@ -121,7 +121,7 @@ function explainOverdueCallbacks(counts: NonEmpty<CallbackCount>): Problem {
 
 /**
  * Describes a reaper that has never worked, or has stopped. Returns `undefined` if
- * it removed a callback shortly before the last count.
+ * it may have removed a callback shortly before the last count.
  */
 function describeStoppedReaper(
   counts: NonEmpty<CallbackCount>,
@@ -140,6 +140,8 @@ function describeStoppedReaper(
       mistake: "never-reaps",
     };
   }
+  // The counts don't show whether the reaper or the reply removed such a callback.
+  if (last.answered.some(wasAnsweredWhileExpiring)) return undefined;
   const finalReapedCount = countReaped(last);
   // The reaper has been idle since its total first reached the final value.
   const idleSince = counts.find((count) =>
@@ -154,6 +156,11 @@ function describeStoppedReaper(
     };
   }
   return undefined;
+}
+
+function wasAnsweredWhileExpiring(rpc: Rpc): boolean {
+  const ageMs = firstReplyAt(rpc) - rpc.trigger.invokedAt;
+  return MIN_LIFETIME_MS <= ageMs && ageMs < MAX_LIFETIME_MS;
 }
 
 /** Returns the number of unanswered RPCs that the node no longer counts as pending. */

@@ -256,3 +256,22 @@ Deno.test("callbacks: one repeated reply doesn't explain two missing callbacks",
   const steps = [fire(0, 1, 10, 20), fire(1, 2), fire(2, 3), count(500, 0)];
   assertEquals(check(steps)[0]?.mistake, "expires-early");
 });
+
+Deno.test("callbacks: a reaper isn't said to have stopped if a reply may have hidden its work", () => {
+  const steps = (
+    ms: number,
+  ) => [
+    fire(0, 1),
+    fire(10, 2, 20),
+    count(500, 1),
+    count(3100, 0),
+    fire(3200, 1),
+    fire(3300, 2, ms),
+    count(9000, 1),
+  ];
+  assertEquals([4000, 5500, 6400].map((ms) => check(steps(ms))[0]?.mistake), [
+    "stops-reaping",
+    "reaps-late",
+    "stops-reaping",
+  ]);
+});
