@@ -111,11 +111,14 @@ const RULES: Record<string, WrongRule> = {
     file: "tools/diagnosis/words/problem_words.ts",
     change: ["type === rejections[0]?.type", "false"],
   },
-  "each language gets the advice of all": {
+  "each language gets the advice for Go": {
     breaks: "evidence",
     entry: "ids_rounded",
     file: "tools/diagnosis/notes.ts",
-    change: ["runtimeAt(bin)?.advice?.[pitfall]", "allAdvice(pitfall)[0]"],
+    change: [
+      "runtimeAt(bin)?.advice?.[pitfall]",
+      `"Reply in Maelstrom's Go library rounds large numbers."`,
+    ],
   },
 };
 

@@ -11,7 +11,7 @@ def send(src, dest, body):
 
 def reaper():
     while True:
-        time.sleep(0.5)
+        time.sleep(0.45)
         now = time.time()
         # Bug: the loop deletes from the dictionary that it goes over.
         # Repair: for key, at in list(started.items()):
@@ -19,14 +19,15 @@ def reaper():
             if now - at > 2:
                 del started[key]
 
-threading.Thread(target=reaper, daemon=True).start()
 for line in sys.stdin:
     message = json.loads(line)
     me, body, fields = message["dest"], message["body"], {}
     if "in_reply_to" in body:
         started.pop(body["in_reply_to"], None)
         continue
-    if body["type"] == "send_fire_forget":
+    if body["type"] == "init":
+        threading.Thread(target=reaper, daemon=True).start()
+    elif body["type"] == "send_fire_forget":
         started[send(me, body["target"], body["payload"])] = time.time()
         fields = {"pending": len(started)}
     elif body["type"] == "pending_count":
