@@ -3,6 +3,7 @@
  * deadline with an error or `None`. If a reply comes close to the deadline, both are
  * correct.
  */
+import { groupBy } from "../../util/group_by.ts";
 import {
   type CallbackCount,
   firstReplyAt,
@@ -36,17 +37,25 @@ export function joinEvents(
   rpcs: readonly Rpc[],
   events: readonly CallbackEvent[],
 ): WatchedRpc[] {
-  const registrations = events.filter((event) => event.kind === "rpc");
-  const allCalls = events.filter((event) => event.kind === "call");
-  const acknowledged = rpcs.filter(({ trigger }) => trigger.status === "ok");
-  return acknowledged.flatMap((rpc) => {
-    const isOwn = (event: Registration | Call) =>
-      event.operation === rpc.trigger.index;
-    const registration = registrations.find(isOwn);
-    if (registration === undefined) return [];
+  const registrations = groupBy<Registration, number>(
+    events.filter((event) => event.kind === "rpc"),
+    operationOf,
+  );
+  const calls = groupBy<Call, number>(
+    events.filter((event) => event.kind === "call"),
+    operationOf,
+  );
+  return rpcs.flatMap((rpc) => {
+    const { index, status } = rpc.trigger;
+    const [registration] = registrations.get(index) ?? [];
+    if (status !== "ok" || registration === undefined) return [];
     const { oldestId } = registration;
-    return { ...rpc, calls: allCalls.filter(isOwn), oldestId };
+    return { ...rpc, calls: calls.get(index) ?? [], oldestId };
   });
+}
+
+function operationOf({ operation }: Registration | Call): number {
+  return operation;
 }
 
 /** Finds the first callback that was called twice, too early, or with a wrong argument. */
@@ -155,12 +164,16 @@ export function findLateCall(
   counts: readonly CallbackCount[],
   graceMs: number,
 ): Problem | undefined {
+  // A node may reap only when it gets input.
+  const firstChances = new Map<Rpc["trigger"], CallbackCount>();
+  for (const count of counts) {
+    for (const { trigger } of count.expired) {
+      if (!firstChances.has(trigger)) firstChances.set(trigger, count);
+    }
+  }
   for (const rpc of rpcs) {
     const { trigger, calls: [call] } = rpc;
-    // A node may reap only when it gets input.
-    const chance = counts.find(({ expired }) =>
-      expired.some((one) => one.trigger === trigger)
-    );
+    const chance = firstChances.get(trigger);
     if (call === undefined || chance === undefined) continue;
     const dueMs = chance.entry.completedAt + CALL_DELAY_MS + graceMs;
     if (trigger.invokedAt + call.ageMs <= dueMs) continue;

@@ -3,6 +3,7 @@
  * ask a node how many callbacks it holds, and a checker notices if that count
  * includes RPCs that were answered or have timed out.
  */
+import { findRpc } from "../messages/find_rpc.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { KeptCallback } from "./cause.ts";
 
@@ -16,9 +17,7 @@ export function findKeptCallback(
   const { kind, keys: suspectedIds = [] } = problem;
   const [countQuery] = operations;
   if (kind !== "kept-callback" || countQuery === undefined) return undefined;
-  const rpc = table.internal.find(({ src, body }) =>
-    src === countQuery.node && body.msg_id === suspectedIds.at(-1)
-  );
+  const rpc = findRpc(table, countQuery.node, suspectedIds.at(-1));
   if (rpc === undefined) return undefined;
 
   const reply = table.firstReplyTo(rpc);

@@ -1,4 +1,5 @@
 /** Finds the RPC whose callback a node has called wrongly, or has not removed completely. */
+import { findRpc } from "../messages/find_rpc.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MishandledCallback } from "./cause.ts";
 
@@ -8,9 +9,7 @@ export function findMishandledCallback(
 ): MishandledCallback | undefined {
   const { kind, nodes: [node] = [], keys: [msgId] = [] } = problem;
   if (kind !== "mishandled-callback") return undefined;
-  const rpc = table.internal.find(({ src, body }) =>
-    src === node && body.msg_id === msgId
-  );
+  const rpc = findRpc(table, node, msgId);
   if (rpc === undefined) return undefined;
   const reply = table.firstReplyTo(rpc);
   return {

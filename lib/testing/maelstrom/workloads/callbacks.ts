@@ -6,6 +6,7 @@
 import type { SendBody } from "../../../core/node/node.ts";
 import { plural } from "../../../util/plural.ts";
 import { MAX_LIFETIME_MS } from "../../checkers/callback_counts.ts";
+import type { CallbackEvent } from "../../checkers/callback_events.ts";
 import { checkCallbacks } from "../../checkers/callbacks.ts";
 import type { CheckName } from "../../checkers/check_name.ts";
 import { checkEcho } from "../../checkers/echo.ts";
@@ -171,8 +172,8 @@ export function callbacksTest(options: WorkloadOptions): TestWorkload {
   const mayBeInFlight = ({ f, index, status }: HistoryEntry) =>
     f === "fire" && status !== "fail" && !target.rpcs.has(index);
   // A scan may count a callback that an aimed reply takes from it at the last moment.
-  const checkNumber = () =>
-    aimsAtReaper ? [] : checkReportedNumber(callbackEvents());
+  const checkNumber = (events: readonly CallbackEvent[]) =>
+    aimsAtReaper ? [] : checkReportedNumber(events);
   return {
     ...callbacksWorkload,
     generate(random, index) {
@@ -206,19 +207,19 @@ export function callbacksTest(options: WorkloadOptions): TestWorkload {
       return MAX_LIFETIME_MS + RECOVERY_MARGIN_MS + (pauseToleranceMs?.() ?? 0);
     },
     peer: target,
-    check: (history) => [
-      ...checkCallbacks(
-        history,
-        target.rpcs,
-        nodeIds,
-        pauseToleranceMs?.(),
-        callbackEvents(),
-      ),
-      ...checkNumber().filter(({ outcome }) => outcome === "pass"),
-    ],
+    check(history) {
+      const events = callbackEvents();
+      const graceMs = pauseToleranceMs?.();
+      return [
+        ...checkCallbacks(history, target.rpcs, nodeIds, graceMs, events),
+        ...checkNumber(events).filter(({ outcome }) => outcome === "pass"),
+      ];
+    },
     // The exercise doesn't say how to report the number, so a wrong one is only a hint.
-    checkBeyondMaelstrom:
-      () => [...checkNumber(), ...checkScanErrors(callbackEvents())],
+    checkBeyondMaelstrom() {
+      const events = callbackEvents();
+      return [...checkNumber(events), ...checkScanErrors(events)];
+    },
     isProvisional({ kind }, history) {
       const isFailedRequest = kind === "unavailable" || kind === "no-progress";
       // Only the final count proves that a callback was removed.

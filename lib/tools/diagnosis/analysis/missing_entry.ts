@@ -1,6 +1,7 @@
 /** Explains a Python error about the entry of an RPC that a node has already removed. */
 import { MIN_LIFETIME_MS } from "../../../testing/checkers/callback_counts.ts";
 import type { Remedy } from "../../../testing/explain/detectors/cause.ts";
+import { findRpc } from "../../../testing/explain/messages/find_rpc.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 import { findCrash } from "./node_error.ts";
@@ -19,12 +20,10 @@ export function remedyMissingEntry(result: TestResult): Remedy | undefined {
   const isExercise = result.history.some(({ f }) => f === "fire");
   if (error === undefined || key === undefined || !isExercise) return undefined;
   const msgId = Number(key);
-  const { internal } = tableOf(result);
-  const rpc = internal.find(({ src, body }) =>
-    src === error.node && body.msg_id === msgId
-  );
+  const table = tableOf(result);
+  const rpc = findRpc(table, error.node, msgId);
   if (rpc === undefined) return undefined;
-  const replies = internal.filter(({ dest, body, sentMs }) =>
+  const replies = table.internal.filter(({ dest, body, sentMs }) =>
     dest === error.node && body.in_reply_to === msgId && sentMs <= error.atMs
   );
   const mayHaveExpired = error.atMs - rpc.sentMs >= MIN_LIFETIME_MS;

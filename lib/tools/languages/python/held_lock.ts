@@ -4,8 +4,8 @@ import { textOf } from "../shared/folders.ts";
 
 /** Captures the only expression of a statement such as "with self.lock:". */
 const WITH = /^with ([\w.]+):/;
-/** Matches the start of a function. The blocks around it are not part of its calls. */
-const FUNCTION = /^(async )?def /;
+/** Matches the first line of a function, without its indentation. */
+export const FUNCTION_START = /^(async )?def /;
 
 /** A source line without its indentation. */
 interface Statement {
@@ -30,8 +30,9 @@ export function findOwnHold(stack: readonly Frame[]): Frame | undefined {
     if (lock.startsWith("self.") && classOf(blocks) !== classOf(aroundWait)) {
       continue;
     }
+    // The blocks around a function are not part of its calls.
     const hold = blocks.find((block) =>
-      lockOf(block) === lock || FUNCTION.test(block.code)
+      lockOf(block) === lock || FUNCTION_START.test(block.code)
     );
     if (hold && lockOf(hold)) return { ...frame, line: hold.line };
   }

@@ -24,7 +24,7 @@ import {
 } from "../shared/stacks.ts";
 import { removeStaleCaches } from "./bytecode.ts";
 import { interpreterOf } from "./environment.ts";
-import { findOwnHold } from "./held_lock.ts";
+import { findOwnHold, FUNCTION_START } from "./held_lock.ts";
 import { importRootOf } from "./imports.ts";
 import { isLibrary } from "./libraries.ts";
 import { probe } from "./probe.ts";
@@ -113,7 +113,7 @@ export const python: Runtime = {
     install: probe.install,
     signal: "SIGQUIT",
     isPortable: true,
-    functionStart: /^(async )?def /,
+    functionStart: FUNCTION_START,
   },
   advice: {
     knownErrors: [{
