@@ -89,9 +89,9 @@ async function layOut(file: string, lastLine: number): Promise<void> {
   const functions = [{ file, line: 1, lastLine }];
   const program = { bin: file, startedMs: Infinity };
   const read = readSources(places, program);
-  sourceRows({ places, functions }, read, { room: 200 }, BRIEF);
+  sourceRows({ places, functions }, read, BRIEF);
   const quoted = readSources([...places, ...functions], program);
-  await new ExcerptRenderer(quoted).render(places, 200, functions);
+  await new ExcerptRenderer(quoted).render(places, functions);
 }
 
 async function measure(

@@ -1,7 +1,7 @@
 /** Counts the failing mutants whose changed line Gyre quotes. `README.md` lists the variables. */
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { isQuoted, SCREEN } from "../tests/end_to_end/mutants/quoted.ts";
+import { isQuoted, medianLines } from "../tests/end_to_end/mutants/quoted.ts";
 import {
   failingMutants,
   type MutantRun,
@@ -34,7 +34,9 @@ function tableRow(name: string, runs: readonly MutantRun[]): string {
   const share = runs.length > 0
     ? `${Math.round(100 * hits / runs.length)} %`
     : "–";
-  return `| ${name} | ${runs.length} | ${hits} | ${share} |`;
+  return `| ${name} | ${runs.length} | ${hits} | ${share} | ${
+    medianLines(runs)
+  } |`;
 }
 
 async function report(): Promise<{ text: string }> {
@@ -59,9 +61,9 @@ async function report(): Promise<{ text: string }> {
     .map(({ mutant }) => `- ${mutant.name}: \`${mutant.change}\``)
     .sort(new Intl.Collator("en", { numeric: true }).compare);
   const lines = [
-    `# Changed lines quoted within ${SCREEN.rows} rows of ${SCREEN.columns} columns\n`,
-    "| solution | failing mutants | quoted | share |",
-    "| :-- | --: | --: | --: |",
+    "# Changed lines that the output quotes\n",
+    "| solution | failing mutants | quoted | share | median lines |",
+    "| :-- | --: | --: | --: | --: |",
     ...solutions.map((one) =>
       tableRow(one.name, runs.filter(({ mutant }) => mutant.solution === one))
     ),

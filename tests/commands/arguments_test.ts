@@ -27,7 +27,6 @@ import {
 } from "../../lib/commands/shared/suggestions/same_command.ts";
 import { shellCommand } from "../../lib/commands/shared/suggestions/typed_command.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
-import { USUAL_PACE } from "../../lib/commands/shared/test_options/options.ts";
 import { keepLastNode } from "../../lib/commands/sim/arguments.ts";
 import { SIM } from "../../lib/commands/sim/flags.ts";
 import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
@@ -168,14 +167,9 @@ Deno.test("arguments: a repeat gets the seed and the date that it lacks", () => 
     "1 --date d --seed 5",
   ]);
   assertEquals(
-    [{}, { pace: USUAL_PACE }, { named: { bin: "a", args: ["b"] } }].map((
-      options,
-    ) => describeRepeat({ seed: 5, date: "2026-01-01", ...options })),
-    [
-      "add --seed 5",
-      "add --seed 5 --date 2026-01-01",
-      "add --seed 5, before any --",
-    ],
+    [{}, { named: { bin: "a", args: ["b"] } }]
+      .map((options) => describeRepeat({ seed: 5, ...options })),
+    ["add --seed 5", "add --seed 5, before any --"],
   );
 });
 

@@ -1,17 +1,11 @@
-/** The dispatcher, the rewriting of command lines, and the rows that a verdict gets in a watch. */
+/** The dispatcher, and the rewriting of command lines. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { assertEquals } from "@std/assert";
-import {
-  openingRows,
-  shortStoryRows,
-} from "../../lib/commands/shared/challenges/verdict_rows.ts";
 import { runCommandIn } from "../../lib/commands/shared/dispatcher.ts";
 import { withNodeAsBin } from "../../lib/commands/shared/challenges/node_flag.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
-import { BRIEF } from "../../lib/tools/report/story/style.ts";
 import { parseWithoutHelp } from "../../lib/util/command_line.ts";
-import { resultWith, storedIn } from "../support/results.ts";
 import { folderWith, posixTest } from "../tools/languages/fakes.ts";
 import { checkTable } from "./check_table.ts";
 import { captureConsole, refusal, words } from "./helpers.ts";
@@ -46,40 +40,6 @@ posixTest(
       "": [undefined],
     });
     assertEquals(await run("show", { beforeCommand: () => 2 }), [2]);
-  },
-);
-
-const STYLE = { ...BRIEF, columns: 80 };
-
-posixTest(
-  "watch: an opening stays whole if it fits above the details, and is wrapped only in a watch",
-  () => {
-    const result = resultWith("valid", { lines: [..."abcd"], repeat: "again" });
-    const rowsWithin = (rows: number) => openingRows(result, { rows }, STYLE);
-    assertEquals(rowsWithin(5), [..."abcd"]);
-    assertEquals(rowsWithin(4), ["a", "b", "    … 2 more lines"]);
-    const long = resultWith("valid", { lines: ["word ".repeat(20).trim()] });
-    assertEquals(
-      [undefined, 9].map((rows) => openingRows(long, { rows }, STYLE).length),
-      [1, 2],
-    );
-  },
-);
-
-posixTest(
-  "watch: a command that is too long for the details is left out, unless it repeats a search",
-  () => {
-    const [repeat, stored] = ["x".repeat(80), storedIn("run")];
-    const details = (changes: object) =>
-      shortStoryRows(resultWith("invalid", changes), 9, STYLE);
-    const place = "Details: run/index.html";
-    assertEquals(details({ stored, repeat: "a" }), [`${place}    Repeat: a`]);
-    assertEquals(details({ stored, repeat }), [place]);
-    assertEquals(details({ repeat }), [`Repeat: ${repeat}`]);
-    assertEquals(details({ stored, repeat, search: {} }), [
-      place,
-      `Repeat: ${repeat}`,
-    ]);
   },
 );
 

@@ -67,7 +67,12 @@ import {
 type Command = ChallengeCommand<typeof TEST.flags, null>;
 
 const TASK: Task<null> = { options: null, needs: "core", errorGrade: "failed" };
-const OUTPUT: Output = { isJson: false, isVerbose: false, isRow: false };
+const OUTPUT: Output = {
+  isJson: false,
+  isVerbose: false,
+  isRow: false,
+  isWatched: false,
+};
 
 const commandWith = (changes: Partial<Command>): Command => ({
   line: TEST,
@@ -180,7 +185,7 @@ posixTest(
     const self = { typed: ["gyre"], version: "", file: "", args: [] };
     const code = await main([], self).finally(() => recordFolders(undefined));
     const kinds = eventsIn(round.journal).map(({ kind }) => kind);
-    assertEquals([code, ...kinds.filter((kind) => kind !== "said")], [
+    assertEquals([code, ...new Set(kinds.filter((kind) => kind !== "said"))], [
       0,
       ...["program", "began", "stored", "result"],
     ]);
@@ -227,30 +232,15 @@ posixTest(
 );
 
 posixTest(
-  "output: only a watch limits the rows of a verdict, and not with --verbose",
+  "output: it follows the flags, and knows whether it is watched",
   () => {
-    using _ = fakeTerminal({ isTTY: true, rows: 40 });
-    const choose = (line: string, changes: Partial<Command>, rows?: number) =>
-      chooseOutput(
-        commandWith(changes),
-        parseWithoutHelp(TEST, words(line)),
-        rows,
-      );
-    const round = newRound();
-    assertEquals(choose("--json", {}), {
-      ...OUTPUT,
-      isJson: true,
-      rows: undefined,
-    });
-    assertEquals(choose("", { round }, 1), {
-      ...OUTPUT,
-      isRow: true,
-      rows: 35,
-    });
-    assertEquals(choose("--verbose", { round }), {
+    const choose = (line: string, changes: Partial<Command>) =>
+      chooseOutput(commandWith(changes), parseWithoutHelp(TEST, words(line)));
+    assertEquals(choose("--json", {}), { ...OUTPUT, isJson: true });
+    assertEquals(choose("--verbose", { round: newRound() }), {
       ...OUTPUT,
       isVerbose: true,
-      rows: undefined,
+      isWatched: true,
     });
   },
 );

@@ -242,6 +242,7 @@ posixTest(
       challenge: { id: "1", changed: ["nodes"] },
       simWords: "gyre sim",
       args: ["1"],
+      shortArgs: [],
       directory: folderWith(),
       invocation: { gyre: "gyre", program: undefined, startedMs: 0 },
     });

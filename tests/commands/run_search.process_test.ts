@@ -100,7 +100,7 @@ posixTest(
 );
 
 posixTest(
-  "leaks: a row names its own folder, and only virtual time repeats with a date",
+  "leaks: a row names its own folder, and the seed repeats a run",
   async () => {
     const find = finding(NO_LEAK);
     const single = await experiment("--date 2026-01-02", find);
@@ -111,7 +111,7 @@ posixTest(
     ]);
     assertEquals(existsSync(join(row.stored!.path, "results.json")), true);
     assertEquals([single.repeat, row.repeat], [
-      "add --seed 2 --date 2026-01-02",
+      "add --seed 2",
       "add --seed 2",
     ]);
   },

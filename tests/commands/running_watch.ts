@@ -86,7 +86,7 @@ export function watchOnTerminal(
     ...watch,
     /** Waits for the end of a round, and returns the text on the screen. Only a command may be too wide. */
     async screen(): Promise<string> {
-      await watch.until(/\[2J/); // the code that clears the screen
+      await watch.until(/\[J/); // the code that clears the screen
       const text = await watch.until(/Short search: .*\r\n/);
       const lines = text.split("\r\n").map((one) =>
         stripVTControlCharacters(one.split("\r").at(-1)!)

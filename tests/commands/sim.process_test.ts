@@ -150,7 +150,7 @@ test("sim: --twice detects a seed that gives different runs", async () => {
   const { code, stdout } = await sim(...options, "--twice");
   assertEquals(code, 1);
   assert(
-    / fails: repeatable: the traces of two runs differ from event \d+ on\.\n +first +\{.*"id":0.*\n +second \{.*"id":0/m
+    / fails: repeatable: the traces of two runs differ from event \d+ on\.\n[^]*\n +first +\{.*"id":0.*\n +second \{.*"id":0/m
       .test(stdout),
     stdout,
   );

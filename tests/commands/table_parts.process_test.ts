@@ -456,29 +456,6 @@ posixTest(
   },
 );
 
-posixTest(
-  "watch: a verdict above a table leaves room for its rows and its frame",
-  async () => {
-    const rows: unknown[] = [];
-    const command: Command = {
-      line: TEST,
-      round: newRound(),
-      prepare: () =>
-        Promise.resolve({ ...TASK, options: "", needs: "machine" }),
-      search(task, _, output) {
-        rows.push(output.rows);
-        return Promise.resolve({ task });
-      },
-      run: () => Promise.resolve(resultWith("valid")),
-    };
-    using _terminal = fakeTerminal({ isTTY: true, columns: 80, rows: 40 });
-    using _printed = captureConsole();
-    await eachChallenge(command, words("1 2 --bin x"));
-    // Two challenges, six lines around them, and four at the end of the round.
-    assertEquals(rows, [28, 28]);
-  },
-);
-
 test("advice: programs and challenges that gyre.json lacks are named, with a command that fits one", () => {
   const rows: Row[] = [{ id: "1", program: "./used" }, {
     id: "2",

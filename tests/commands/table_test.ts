@@ -5,10 +5,7 @@ import type { Task } from "../../lib/commands/shared/challenges/command.ts";
 import { describeProgram } from "../../lib/commands/shared/picking/words.ts";
 import { startPrintingFailures } from "../../lib/commands/shared/round/failures.ts";
 import { searchRows } from "../../lib/commands/shared/round/rows.ts";
-import {
-  measureScreen,
-  rowsForVerdict,
-} from "../../lib/commands/shared/round/screen.ts";
+import { measureScreen } from "../../lib/commands/shared/round/screen.ts";
 import { wrapConsole } from "../../lib/commands/shared/round/wrap_console.ts";
 import { formatRowSection } from "../../lib/commands/shared/table/details.ts";
 import {
@@ -463,14 +460,13 @@ Deno.test("watch: a verdict gets the rows that the table leaves, but at least tw
     ]] as const
   ) {
     using _ = onScreen(...screen as unknown as [object]);
-    assertEquals(rowsForVerdict(0), undefined);
+    assertEquals(measureScreen(), undefined);
   }
   {
     using _ = onScreen({ isTTY: true });
     assertEquals(measureScreen(), { columns: 80, rows: 24 });
   }
   using _ = onScreen(terminal);
-  assertEquals([rowsForVerdict(6), rowsForVerdict(30)], [30, 12]);
   using printed = captureConsole();
   wrapConsole("gyre");
   console.log("aaaa bbbbb c\n aaaa bbbbb c");

@@ -11,10 +11,6 @@ import {
 import { resultWith } from "../support/results.ts";
 import { endingOfProgram } from "../../lib/commands/shared/round/round.ts";
 import { wrapAtSpaces } from "../../lib/commands/shared/round/wrap_console.ts";
-import { firstLines, shortTimeline } from "../../lib/tools/report/story/fit.ts";
-import { BRIEF, rowsOf } from "../../lib/tools/report/story/style.ts";
-
-const STYLE = { ...BRIEF, columns: 80 };
 
 Deno.test("watch: changed rows come first, and then those that failed", () => {
   const rows = [
@@ -47,26 +43,6 @@ Deno.test("watch: wrapping breaks no word and no command", () => {
     assertEquals(rows.map((row) => row.trim()).join(" "), line);
     assertEquals(rows.pop(), `  ${command}`);
     assert(rows.every((row) => row.length <= 40 || !row.trim().includes(" ")));
-  }));
-});
-
-Deno.test("watch: shortened parts fit their rows, and a timeline keeps the blamed event", () => {
-  const texts = fc.array(fc.nat(200).map((n) => "x".repeat(n)), {
-    maxLength: 30,
-    size: "max",
-  });
-  fc.assert(fc.property(texts, fc.nat(20), fc.nat(30), (lines, rows, at) => {
-    assert(rowsOf(firstLines(lines, rows, STYLE), STYLE) <= rows);
-    const events = lines.toSpliced(at, 0, "blamed").map((text, i) => ({
-      atMs: i,
-      order: i,
-      ends: "n0 → n1",
-      text,
-      isBlamed: text === "blamed",
-    }));
-    const timeline = shortTimeline(events, rows, STYLE);
-    assert(rowsOf(timeline, STYLE) <= rows);
-    assert(rows < 2 || timeline.join().includes("blamed"));
   }));
 });
 

@@ -52,13 +52,16 @@ async function assertRoundTrip(
 ): Promise<void> {
   const { printed, page, results } = run;
   const lines = printed.trimEnd().split("\n");
+  const start = lines.findIndex((line) => /^(Kept \d|Details: )/.test(line));
+  // The verdict may follow the commands.
+  const end = lines.findLastIndex((line) =>
+    /^Details: |^[A-Z][\w ]+: gyre /.test(line)
+  );
   const { stdout, stderr } = await gyre.run(folder, [
     "render",
     join(latestRun(folder), "results.json"),
     isVerbose ? "--verbose" : "--brief",
-    ...lines.slice(
-      lines.findIndex((line) => /^(Kept \d|Details: )/.test(line)),
-    ),
+    ...lines.slice(start, end + 1),
   ]);
   assertEquals(stderr, "");
   const rendered: Rendered = JSON.parse(stdout);

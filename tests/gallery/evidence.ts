@@ -30,7 +30,7 @@ export function falseEvidence(run: StoredRun, described: Run): string[] {
   ];
 }
 
-/** The report's diagram shows exactly the marked messages. So does the timeline, unless it says that some did not fit. */
+/** The report's diagram and the timeline show exactly the marked messages. */
 function falseRows(
   { printed, page }: StoredRun,
   { marks, messages }: Run,
@@ -54,8 +54,7 @@ function falseRows(
   const countIn = (texts: string[], text: string) =>
     texts.filter((one) => one === text).length;
   // A reply may share the row of its request.
-  const isFolded = /--verbose shows what did not fit/.test(printed);
-  const requests = own.filter(({ body }) => !isFolded && !body.in_reply_to).map(
+  const requests = own.filter(({ body }) => !body.in_reply_to).map(
     textOf,
   );
   return [
@@ -84,7 +83,7 @@ function missingRows(
     .map((row) => `the timeline lacks "${row}"`);
 }
 
-/** Gyre quotes lines as they are, names only functions that it hasn't quoted, and says why it quotes none. */
+/** Gyre quotes lines as they are, and says why it quotes none. */
 function falseSource(
   { printed, results }: StoredRun,
   { story, read }: Run,
@@ -103,25 +102,15 @@ function falseSource(
     [...story.places, ...story.functions].map(({ file }) => file),
   );
   const sources = [...files].map((file) => read(file ?? "").split("\n"));
-  const count = (text: string, brackets: RegExp) =>
-    text.match(brackets)?.length ?? 0;
-  const closings = (text = "") =>
-    count(text, /[)\]}]/g) - count(text, /[([{]/g);
-  const extended = rows.filter(([, line, text]) => {
-    const surplus = closings(text?.replace(/ {2}← .*/, ""));
-    return surplus > 0 &&
-      sources.every((lines) => closings(lines[Number(line) - 1]) < surplus);
-  });
-  const [leftOut = ""] = /^ {2}Not shown: .*/m.exec(printed) ?? [];
-  const misnamed = [...leftOut.matchAll(/(\w+) \((?:line |\S+:)(\d+)\)/g)]
-    .filter(([, name = "", line]) =>
-      name !== "handler" && (printed.includes(`, in ${name}\n`) ||
-        !sources.some((lines) => lines[Number(line) - 1]?.includes(name)))
+  const squeeze = (text = "") => text.replace(/\s/g, "");
+  // A long line goes on in the next row.
+  const isOriginal = ([, line, text = ""]: RegExpMatchArray) =>
+    sources.some((lines) =>
+      squeeze(lines[Number(line) - 1])
+        .startsWith(squeeze(text.replace(/( ⋯)?( {2}← .*)?$/, "")))
     );
-  return [
-    ...extended.map(([row]) => `"${row}" has another line's bracket`),
-    ...misnamed.map(([entry]) => `${entry} is shown, or is not at that line`),
-  ];
+  return rows.filter((row) => !isOriginal(row))
+    .map(([row]) => `"${row}" is not in the source`);
 }
 
 /** Returns the repeated notes and problems, also if a problem is quoted in another with other numbers. */
@@ -129,7 +118,9 @@ function repetitions({ printed, results: { diagnosis } }: StoredRun): string[] {
   const problems = [diagnosis.headline, ...diagnosis.problems].map((text) =>
     text.trim()
   );
-  const notes = printed.match(/\b(Cause|Seen|Hint|Fix): .*/g) ?? [];
+  // The verdict is repeated below the commands.
+  const [story = ""] = printed.split("\nDetails: ");
+  const notes = story.match(/\b(Cause|Seen|Hint|Fix): .*/g) ?? [];
   const shapes = problems.map((text) =>
     text.replace(/ \(\d+ times.*?\)/, "").replace(/\d+/g, "N")
   );

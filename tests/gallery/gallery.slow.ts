@@ -18,12 +18,15 @@ import { WANTED } from "./selection.ts";
 import { hasMatched } from "./stored_run.ts";
 import { assertBugNamed, assertExpected } from "./transcript.ts";
 
-function heightOf(text: string): number {
-  return text.trimEnd().split("\n")
-    .reduce(
-      (rows, { length }) => rows + Math.max(1, Math.ceil(length / 100)),
-      0,
-    );
+/** Counts the rows of 80 columns from the first line that matches to the end. */
+function rowsFrom(pattern: RegExp, text: string): number {
+  const start = text.search(pattern);
+  if (start === -1) return 0;
+  const lines = text.slice(start).trimEnd().split("\n");
+  return lines.reduce(
+    (rows, { length }) => rows + Math.max(1, Math.ceil(length / 80)),
+    0,
+  );
 }
 
 /** All tests share one process of Gyre, which outlives each of them. */
@@ -65,13 +68,18 @@ for (const entry of entries) {
 }
 
 test({
-  name: "gallery: nine of ten failures fit a screen of 100 × 30",
+  name:
+    "gallery: the last 24 rows have the conclusion, and nine times in ten all marked events",
   ...SHARES_GYRE,
   ignore: WANTED !== undefined,
   async fn() {
     const runs = (await playAll()).flatMap((played) => played.runs);
-    const failures = runs.filter(({ results }) => !results.passed);
-    const tall = failures.filter(({ printed }) => heightOf(printed) > 30);
+    const failures = runs.filter(({ results }) => !results.passed)
+      .map(({ printed }) => printed);
+    const scrollAway = (pattern: RegExp) =>
+      failures.filter((printed) => rowsFrom(pattern, printed) > 24);
+    assertEquals(scrollAway(/^( {2}expected|Cause:|Fix:)/m), []);
+    const tall = scrollAway(/^ {2}>.{7,10} \S+ → /m);
     assert(
       tall.length <= failures.length / 10,
       `${tall.length} of ${failures.length}`,

@@ -1,9 +1,12 @@
 /** Renders a stored run again, from its `results.json` and the source files alone. */
+import {
+  closingRows,
+  openingRows,
+  storyRows,
+} from "../../lib/commands/shared/challenges/verdict_rows.ts";
 import { tableLines } from "../../lib/commands/shared/table/table.ts";
-import { statementLines } from "../../lib/tools/diagnosis/words/note.ts";
 import { reportHtml } from "../../lib/tools/report/pages/first_screen.ts";
 import { storyScreen } from "../../lib/tools/report/pages/story_screen.ts";
-import { storyLines } from "../../lib/tools/report/story/story.ts";
 import { BRIEF } from "../../lib/tools/report/story/style.ts";
 import { diagnosedResult } from "../../lib/tools/report/terminal/result_text.ts";
 import { otherOutputs, type Shown } from "../support/outputs.ts";
@@ -16,17 +19,19 @@ export interface Rendered {
   others: Record<string, Shown>;
 }
 
-/** Prints the outputs as JSON. The arguments are the file, a flag, and the lines that followed the story. */
+/** Prints the outputs as JSON. The arguments are the file, a flag, and the commands that followed the story. */
 export async function main([file, flag, ...below]: string[]): Promise<number> {
   const run = JSON.parse(Deno.readTextFileSync(file!));
   const isVerbose = flag === "--verbose";
   const result = { ...diagnosedResult(run), isVerbose };
+  const style = { ...BRIEF, isVerbose };
   const invocation = { gyre: "gyre", program: run.program, startedMs: 0 };
   const rendered: Rendered = {
     terminal: [
-      ...statementLines(result.lines),
-      ...storyLines(run, { ...BRIEF, isVerbose, below }),
+      ...openingRows(result, undefined, style),
+      ...storyRows(result, style),
       ...below,
+      ...closingRows(result, style),
     ].join("\n"),
     table: tableLines([{ id: "1", program: "node", result }]).join("\n"),
     page: reportHtml({ ...await storyScreen(run, invocation), commands: {} }),

@@ -4,6 +4,7 @@ import {
   type Invocation,
   startInvocation,
 } from "../../tools/report/invocation.ts";
+import { firstOfMonth } from "../../tools/process/node_clock.ts";
 import { errorResult } from "../../tools/report/terminal/command_result.ts";
 import type { Engine, FlagChanges } from "../../tools/search/engine.ts";
 import { type FoundRun, Search } from "../../tools/search/search.ts";
@@ -22,6 +23,8 @@ import { changeFlags } from "../shared/suggestions/same_command.ts";
 import { shellCommand } from "../shared/suggestions/typed_command.ts";
 import { keepLastNode, needsBin } from "./arguments.ts";
 import { SIM } from "./flags.ts";
+
+import { EarlyFailure } from "./early_failure.ts";
 import { prepareNodeSearch } from "./node_search.ts";
 import { describeOwnNodes } from "./own_nodes.ts";
 import { type Prepared, prepareProgramSearch } from "./program_search.ts";
@@ -115,6 +118,7 @@ async function search(
     if (plan.playsAll && plan.seeds > 1 && !plan.json) {
       console.log(describeSeeds(options, simWords));
     }
+    const early = new EarlyFailure(context.note);
     const found = await new Search(plan, {
       engine,
       width: workers.size,
@@ -124,7 +128,8 @@ async function search(
       searchWith: (flags) => commandWith({ ...NOT_SEARCHED, ...flags }),
       signal,
       progress: createProgress(context),
-    }).run();
+      announce: (lines) => early.announce(lines),
+    }).run().finally(() => early.cancel());
     // Without a run to show, as after a pass, the search has returned the whole result.
     if (!("played" in found)) {
       return { ...found, otherCommands: options.invocation.otherCommands };
@@ -143,6 +148,18 @@ function argumentsWith(args: readonly string[], flags: FlagChanges): string[] {
   return changeFlags(SIM.flags, args, { ...NOT_REPEATED, ...flags });
 }
 
+/** Removes the flags that the user doesn't need to repeat a found run soon. */
+function withoutNeedless(
+  flags: FlagChanges,
+  { precedesTest }: SimOptions["plan"],
+): FlagChanges {
+  const needed = { ...flags };
+  if (flags["date"] === firstOfMonth()) needed["date"] = undefined;
+  // A cut run isn't shrunk again, and only a watch is in too much of a hurry to shrink.
+  if (flags["only-ops"] || precedesTest) needed["shrink-seconds"] = undefined;
+  return needed;
+}
+
 /** Diagnoses and stores the run that a search has found. */
 function concludeFound(
   found: FoundRun,
@@ -159,6 +176,7 @@ function concludeFound(
     challenge: plan.challenge,
     simWords,
     args: argumentsWith(args, found.flags),
+    shortArgs: argumentsWith(args, withoutNeedless(found.flags, plan)),
     directory: process.cwd(),
     invocation,
     observe,

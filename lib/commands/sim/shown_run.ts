@@ -22,6 +22,8 @@ export interface SearchCommand
   simWords: string;
   /** The arguments that repeat the run. */
   args: readonly string[];
+  /** Those of them that the terminal shows. */
+  shortArgs: readonly string[];
   /** The directory that contains `store`. */
   directory: string;
 }
@@ -46,6 +48,7 @@ export function toShownRun(found: FoundRun, search: SearchCommand): ShownRun {
     search: words,
     invocation,
     repeat: command,
+    shortRepeat: shellCommand(simWords, search.shortArgs),
     args: ["sim", ...args],
     searched,
     observe,

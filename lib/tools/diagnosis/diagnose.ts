@@ -17,7 +17,7 @@ import { focusOn } from "./story/brief_body.ts";
 import { withoutHuge } from "./story/huge_values.ts";
 import type { Story } from "./story/story.ts";
 import { createStory, type FoundLines } from "./story/create_story.ts";
-import type { Note } from "./words/note.ts";
+import { type Note, withList } from "./words/note.ts";
 
 /** A run's summary with its diagnosis, as `results.json` stores them. */
 export interface Diagnosed extends Summary {
@@ -94,7 +94,7 @@ export function diagnose(
       problems: [...details, ...others],
       cause: findLabelled(notes, "Cause"),
       fix: findLabelled(notes, "Fix"),
-      notes: notes.map(toStoredNote),
+      notes: notes.map(withList).map(toStoredNote),
       counts: {
         requests: summary.figures.operations,
         messages: setUpCount + result.messageCount,

@@ -253,7 +253,7 @@ function alone({ m }: { m: number }): Group {
 }
 
 /** Returns an operation's request and reply, if they were stored. */
-export function clientExchange(
+function clientExchange(
   entry: HistoryEntry,
   table: MessageTable,
 ): Group {

@@ -14,7 +14,6 @@ import {
   type PageNote,
   pane,
   reportHtml,
-  roomBelow,
   uncheckedPane,
 } from "../report/pages/first_screen.ts";
 import { loadFormatter } from "../report/pages/load_formatter.ts";
@@ -69,7 +68,7 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
 
   const program = { ...options, ...invocation };
 
-  const code = await renderCode(parts.lists, result, program, roomBelow(top));
+  const code = await renderCode(parts.lists, result, program);
   const codePane = code
     ? pane("code", markup`<h2>Your code</h2>`, code)
     : undefined;
@@ -145,24 +144,19 @@ async function renderFix(markdown: string): Promise<Html> {
   return markup`<div class="prose">${prose}</div>`;
 }
 
-/**
- * Renders the source code of each list of sites, and of a crash.
- *
- * @param room The rows that are left on the first screen.
- */
+/** Renders the source code of each list of sites, and of a crash. */
 async function renderCode(
   lists: readonly SiteList[],
   { verdict, errors }: LeakResult,
   program: RunProgram,
-  room: number,
 ): Promise<Content> {
-  const renderMarks = (marks: readonly SourceMark[], rows: number) =>
-    new ExcerptRenderer(readSources(marks, program)).render(marks, rows);
+  const renderMarks = (marks: readonly SourceMark[]) =>
+    new ExcerptRenderer(readSources(marks, program)).render(marks);
   const excerpts: Html[] = [];
   for (const list of lists) {
     const intro = list.intro ? markup`<p>${list.intro}</p>` : undefined;
     const siteMarks = markSites(list, verdict);
-    const excerpt = await renderMarks(siteMarks, room / lists.length);
+    const excerpt = await renderMarks(siteMarks);
     excerpts.push(markup`${intro}${excerpt}`);
   }
   // Gyre itself ends a node that it can't simulate, as in an endless loop. That
@@ -172,7 +166,7 @@ async function renderCode(
     ...crashMarks(crash),
     ...errorMarks(errors?.threadError, crash),
   ];
-  if (marks.length > 0) excerpts.push(await renderMarks(marks, room));
+  if (marks.length > 0) excerpts.push(await renderMarks(marks));
   if (excerpts.length === 0) return undefined;
   return markup`<div class="view failure">${excerpts}</div>`;
 }

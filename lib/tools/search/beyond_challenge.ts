@@ -231,19 +231,6 @@ async function searchWithin(
   return { outcome: "passed", summary };
 }
 
-/** Returns a remark if a run has more clients than its challenge. */
-export function crowdLines(
-  run: Played,
-  { clientsPerNode }: SearchedChallenge,
-): string[] {
-  if (run.result.rejections.length > 0 || hasOnlyRaces(run.result)) return [];
-  const clients = countPeakClients(run);
-  if (clients <= clientsPerNode) return [];
-  return [
-    `Here, a node serves up to ${clients} clients at once. In the test, it serves ${clientsPerNode}.`,
-  ];
-}
-
 /**
  * Returns the largest number of clients that wait for one node at the same
  * time.

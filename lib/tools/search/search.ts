@@ -10,8 +10,7 @@ import type {
 import { remedyMissingEntry } from "../diagnosis/analysis/missing_entry.ts";
 import type { Grade } from "../diagnosis/analysis/ending.ts";
 import {
-  findCrash,
-  findDeadThread,
+  findLeadingError,
   hasStack,
 } from "../diagnosis/analysis/node_error.ts";
 import {
@@ -46,12 +45,14 @@ import { MAX_RUNS } from "./real_time/engine.ts";
 import { Seeds } from "./seeds.ts";
 import { isSameRun, isWorthShowing, problemText } from "./short_run.ts";
 import {
+  earlyFailureLines,
   failureWords,
   noVerdictWords,
   noWriteText,
   progressText,
   realTimeLine,
   stepText,
+  SWITCH_NOT_TESTED,
 } from "./words.ts";
 
 /**
@@ -78,6 +79,8 @@ export interface SearchContext extends ComparisonContext {
   signal: AbortSignal;
   /** Replaces the text of the progress line. */
   progress(text: string): void;
+  /** Says what has failed. The verdict may follow much later. */
+  announce(lines: readonly string[]): void;
 }
 
 /** The run that a search shows. */
@@ -117,6 +120,8 @@ export class Search {
   #step = "";
   /** The kinds of bugs that a passed search could not have found. */
   #blindSpots: readonly string[] = [];
+  /** The failure that was announced last. */
+  #announced: Played | undefined;
 
   constructor(plan: SearchPlan, context: SearchContext) {
     this.#plan = plan;
@@ -162,7 +167,11 @@ export class Search {
     const seeds = this.#seeds;
     const showProgress = () => this.#showStep(progressText(seeds, this.#plan));
     showProgress();
-    let chosen = await this.#unlessInterrupted(seeds.run(width, showProgress));
+    const playing = seeds.run(width, (played) => {
+      if (this.#isNews(played)) this.#announce(played);
+      showProgress();
+    });
+    let chosen = await this.#unlessInterrupted(playing);
     if (chosen?.result.outcome === "valid") {
       chosen = await this.#unlessInterrupted(this.#searchForRaces(chosen));
     }
@@ -174,6 +183,21 @@ export class Search {
       return { outcome: "unknown", lines: [summary], reservations: [] };
     }
     return await this.#conclude(chosen);
+  }
+
+  /** Whether a run is the first that fails, or the first with more than a data race. */
+  #isNews({ result }: Played): boolean {
+    if (result.outcome === "valid" || result.outcome === "unknown") {
+      return false;
+    }
+    if (this.#announced === undefined) return true;
+    return hasOnlyRaces(this.#announced.result) && !hasOnlyRaces(result);
+  }
+
+  #announce(run: Played): void {
+    if (run === this.#announced) return;
+    this.#announced = run;
+    this.#context.announce(earlyFailureLines(run));
   }
 
   /** Describes the search by the run that it has chosen to show. */
@@ -278,6 +302,7 @@ export class Search {
    */
   async #concludeFailure(chosen: Played): Promise<EndWithRun> {
     if (hasKnownError(chosen.result)) return this.#concludeAtOnce(chosen);
+    this.#announce(chosen);
     this.#showStep(`Seed ${chosen.seed} fails. Playing it again`);
     const firstReplay = await this.#playAgain(chosen);
     const mayShrink = this.#mayShrink(chosen, firstReplay);
@@ -376,9 +401,10 @@ export class Search {
   }
 
   /**
-   * Looks for the thread switch that a failure needs. Skips that if the report
-   * already has source lines: for a data race, or for a crash in a run with a
-   * race. In virtual time, it also skips a run that doesn't repeat exactly.
+   * Looks for the thread switch that a failure needs, which may take minutes.
+   * Skips that for a data race, and for an error that names its line, unless the
+   * user wants all details. In virtual time, it also skips a run that doesn't
+   * repeat exactly.
    *
    * @param replay The result of playing the run again, if that was done.
    */
@@ -389,12 +415,15 @@ export class Search {
     const { engine, signal } = this.#context;
     const isRepeatable = replay !== undefined && isSameRun(run.result, replay);
     if (!engine.isRealTime && !isRepeatable) return undefined;
-    const { races = [], crash } = run.result;
-    const showsSourceLines = hasOnlyRaces(run.result) ||
-      (races.length > 0 && hasStack(crash));
-    if (!engine.findSwitch || showsSourceLines) return undefined;
+    if (!engine.findSwitch || hasOnlyRaces(run.result)) return undefined;
     // Any change of timing changes an election run's leaders, so it proves nothing.
     if (run.options.forcesElections) return undefined;
+    const { races = [], hasPauses } = run.result;
+    const isThorough = this.#plan.isVerbose && races.length === 0;
+    if (hasStack(findLeadingError(run.result)) && !isThorough) {
+      const notes = [...run.notes ?? [], SWITCH_NOT_TESTED];
+      return hasPauses ? { ...run, notes } : undefined;
+    }
     this.#showStep(
       `Seed ${run.seed} fails. Testing whether it needs a thread switch`,
     );
@@ -444,7 +473,7 @@ export class Search {
 
 /** Whether a run ended in an error that names its line, and whose fix Gyre knows. */
 function hasKnownError(result: TestResult): boolean {
-  const error = findCrash(result) ?? findDeadThread(result);
+  const error = findLeadingError(result);
   if (!hasStack(error)) return false;
   return (findKnownFix(error?.text) ?? remedyMissingEntry(result)) !==
     undefined;

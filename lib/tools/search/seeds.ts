@@ -120,12 +120,12 @@ export class Seeds {
    * the search goes on after it.
    *
    * @param width The number of seeds that run at once.
-   * @param onEnded Called after each seed.
+   * @param onEnded Called with the run of each seed.
    * @param stop Drops the seeds that are running. Then there may be no result.
    */
   async run(
     width: number,
-    onEnded: () => void,
+    onEnded: (played: Played) => void,
     stop?: AbortSignal,
   ): Promise<Played | undefined> {
     const queue = new SeedQueue(this.#plan, stop);
@@ -155,7 +155,7 @@ export class Seeds {
           // the same one.
           queue.dropFrom(isRealTime ? this.#plan.firstSeed : seed);
         }
-        onEnded();
+        onEnded(played);
       }
     };
     await Promise.all(

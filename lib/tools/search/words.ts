@@ -3,18 +3,31 @@
  * than a pass.
  */
 import { listProblems } from "../diagnosis/analysis/problems.ts";
-import { changeLines, differenceLines } from "./short_run.ts";
+import { changeLines, differenceLines, problemText } from "./short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import { type Race, raceKey, withoutEchoes } from "../runner/threads/races.ts";
+import { isNonEmpty } from "../../util/non_empty.ts";
 import { plural } from "../../util/plural.ts";
-import { type Beyond, crowdLines } from "./beyond_challenge.ts";
+import type { Beyond } from "./beyond_challenge.ts";
 import type { FlagChanges, Played, RunProgress } from "./engine.ts";
 import { hasOnlyRaces } from "./judge.ts";
 import type { SearchPlan } from "./plan.ts";
 import type { Seeds } from "./seeds.ts";
-import { createNotes, onlyIn } from "../diagnosis/words/note.ts";
-import { raceLines } from "../diagnosis/stacks/data_race.ts";
+import {
+  createNotes,
+  onlyIn,
+  statementLines,
+} from "../diagnosis/words/note.ts";
+import { separateRacesNote } from "../diagnosis/stacks/data_race.ts";
+import { findLeadingError } from "../diagnosis/analysis/node_error.ts";
+import { threadErrorNotes } from "../diagnosis/stacks/errors.ts";
+import { fileAndLine } from "../diagnosis/words/place_words.ts";
+import { sourceLine } from "../source/source_line.ts";
 import type { SearchWords } from "../diagnosis/examine.ts";
+
+/** The remark on an error in a run whose threads Gyre has paused. */
+export const SWITCH_NOT_TESTED =
+  "The error may need a switch between threads. --verbose tests that, which takes longer.";
 
 /** Everything that a search has found out about a failing seed. */
 export interface Failure {
@@ -59,6 +72,21 @@ export function stepText(
   return `${step} (${seconds}; seed ${slow.seed} is at ${time}, ${messages})`;
 }
 
+/** Says how a seed has failed, with the node's error and its source line if it has one. */
+export function earlyFailureLines({ seed, result }: Played): string[] {
+  const leading = findLeadingError(result);
+  // The problem already quotes a leading error.
+  const notes = leading ? [] : threadErrorNotes(result);
+  const [place] = (leading ?? result.threadError)?.stack ?? [];
+  const code = sourceLine(place?.file, place?.line) ?? "";
+  return [
+    `Seed ${seed} fails: ${problemText(result)}.`,
+    ...statementLines(notes),
+    ...place ? [`  ${fileAndLine(place)}  ${code}`.trimEnd()] : [],
+    "The full report follows.",
+  ];
+}
+
 /** Explains that the seeds prove nothing, because no write succeeded. */
 export function noWriteText({ passed }: Seeds): string {
   const others = passed > 1 ? ` or in ${plural(passed - 1, "other seed")}` : "";
@@ -86,13 +114,13 @@ export function failureWords(
 ): SearchWords {
   const { small, shown, beyond } = failure;
   const { opening: comparison = [] } = beyond;
-  const crowd = plan.precedesTest && plan.challenge
-    ? crowdLines(shown, plan.challenge)
-    : [];
-  const races = raceLines({ races: otherRaces(shown, seeds) });
+  const races = otherRaces(shown, seeds);
   const remarks = failureRemarks(failure, seeds);
-  const terminalLines = [...shown.notes ?? [], ...races];
-  const opening = [...comparison, ...crowd];
+  const terminalNotes = [
+    ...createNotes("search", ...shown.notes ?? []),
+    ...isNonEmpty(races) ? [separateRacesNote(races)] : [],
+  ];
+  const opening = [...comparison];
   // A run that hangs has no timeline, so its remarks go into the opening.
   if (small.hangs) opening.push(...remarks);
   return {
@@ -101,7 +129,7 @@ export function failureWords(
     title: timelineTitle(failure),
     remarks: [
       ...onlyIn("report", createNotes("search", ...comparison)),
-      ...onlyIn("terminal", createNotes("search", ...terminalLines)),
+      ...onlyIn("terminal", terminalNotes),
       ...createNotes("search", ...remarks),
     ],
   };

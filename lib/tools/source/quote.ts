@@ -1,27 +1,20 @@
 /**
- * Defines a quote: some lines of one function in the user's source, as the
- * plain data that the terminal and the report render. A mark points to a line,
- * and says what happened there.
+ * Defines a quote: one function of the user's source, as the plain data that
+ * the terminal and the report render. A mark points to a line, and says what
+ * happened there.
  */
 import type { SourceMark } from "../diagnosis/story/story.ts";
 import type { Quotable } from "./sources.ts";
 
-/** A function, and the title under which it is shown. */
-export interface NamedFunction {
+/** A function with its marks. If a mark's source can't be shown, its quote has no lines. */
+export interface Quote {
+  /** The first mark, or else the place for which the function is quoted. */
   place: Quotable;
   /**
    * The title, such as "append" or "the poll handler". It is empty for code
    * outside of functions.
    */
   title: string;
-}
-
-/**
- * A function with its marks and its quoted lines. `place` is the first mark, or
- * else the function's first line. If a mark's source can't be shown, its quote
- * has no lines.
- */
-export interface Quote extends NamedFunction {
   marks: readonly SourceMark[];
   lines: QuotedLine[];
 }
@@ -33,8 +26,6 @@ export interface QuotedLine {
   text: string;
   /** An ellipsis if the code after the line is left out, and otherwise empty. */
   fold: string;
-  /** The next line, if that is left out and only closes a block. */
-  closer: string | undefined;
 }
 
 /** Returns the first mark that covers a line. */

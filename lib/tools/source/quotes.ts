@@ -1,69 +1,141 @@
 /**
- * Chooses the lines of the user's source that a verdict quotes. It shows whole
- * functions if they fit, and otherwise leaves out the least important lines. A
- * mark points to a line, and says what happened there.
+ * Chooses the functions of the user's source that a verdict quotes. A mark
+ * points to a line, and says what happened there. A block is a function, or a
+ * branch of one, that took part in the failure.
  */
+import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { Block } from "../diagnosis/analysis/source_lines.ts";
 import type { SourceMark } from "../diagnosis/story/story.ts";
-import type { NamedFunction, Quote } from "./quote.ts";
-import { Sheet, type Space } from "./sheet.ts";
+import { Excerpt, type QuotedFile, titleOf } from "./excerpt.ts";
+import type { Quote } from "./quote.ts";
+import type { Quotable, Sources } from "./sources.ts";
 
-/** The chosen quotes. */
-export interface Quotes {
-  shown: Quote[];
-  /** The functions that didn't fit, by importance. */
-  leftOut: NamedFunction[];
-}
+/** The quotes of a verdict have at most this many lines, apart from marked lines. */
+const MAX_LINES = 150;
 
-/** Unless it is blamed, a mark of these kinds is shown only if there is room. */
-const MINOR_KINDS: readonly SourceMark["kind"][] = [
-  "caller",
-  "sent",
-  "frequent",
+/** Unless it is blamed, a mark of these kinds may belong to a separate bug. */
+const SEPARATE_KINDS: readonly SourceMark["kind"][] = [
+  "thread-error",
+  "data-race",
 ];
 
+/** The files that a verdict may quote. */
+export interface QuotableFiles {
+  /** Returns a place's file if it can be quoted, as the same object each time. */
+  sourceAt(place: Quotable): QuotedFile | undefined;
+  shortNames?: Sources["shortNames"];
+}
+
 /**
- * Chooses the quotes that fit into `space`. The marked lines come first, then
- * the essential lines of each function in turn, and then the remaining lines.
- * `marks` and `blocks` must be ordered by importance.
- *
- * @param blocks The functions and branches to quote, besides those around the
- * marks.
+ * Quotes the functions around some marks, and then those of some blocks. The
+ * arguments and the result are ordered by importance.
  */
 export function chooseQuotes(
   marks: readonly SourceMark[],
   blocks: readonly Block[],
-  space: Space,
-): Quotes {
-  const sheet = new Sheet(marks, space);
-  const quotable = blocks.filter((block) => space.sourceAt(block));
-  const leading = marks.filter((mark) =>
-    quotable.length === 0 || !isNamedElsewhere(mark)
-  );
-  for (const mark of leading) {
-    // `fill` skips a mark without source, so even a minor one must be pinned.
-    if (!isMinor(mark) || !space.sourceAt(mark)) sheet.pin(mark);
-  }
-  for (const mark of leading) {
-    if (!mark.isShared) sheet.fill(mark);
-  }
-  for (const block of quotable) {
-    const fits = sheet.fill(block, { from: block.line, to: block.lastLine });
-    if (!fits) break;
-  }
-  if (!space.isTight) sheet.unfold();
-  return { shown: sheet.quotes(), leftOut: sheet.leftOut(quotable) };
+  files: QuotableFiles,
+): Quote[] {
+  const hasBlocks = blocks.some((block) => files.sourceAt(block));
+  // The timeline already names the lines that sent its messages.
+  const quoted = marks.filter((mark) => !hasBlocks || !mark.isInTimeline);
+  const separateAt = quoted.findIndex(mayBeSeparate);
+  const separate = separateAt === -1 ? [] : quoted.splice(separateAt);
+
+  const selection = new Selection(marks, files);
+  for (const mark of quoted) selection.addMark(mark);
+  for (const block of blocks) selection.addBlock(block);
+  for (const mark of separate) selection.addMark(mark);
+  return selection.quotes();
 }
 
-function isMinor({ kind, tone }: SourceMark): boolean {
-  return tone === "related" && MINOR_KINDS.includes(kind);
+function mayBeSeparate({ kind, tone }: SourceMark): boolean {
+  return tone === "related" && SEPARATE_KINDS.includes(kind);
 }
 
-/**
- * Whether the verdict already names a mark's line: the timeline names the lines
- * that sent messages, and a note names the error of a node that is not blamed.
- * Such a mark gets no quote of its own.
- */
-function isNamedElsewhere({ isInTimeline, kind, tone }: SourceMark): boolean {
-  return isInTimeline || (kind === "thread-error" && tone === "related");
+/** The excerpts of one verdict, while they are being chosen. */
+class Selection {
+  readonly #marks: readonly SourceMark[];
+  readonly #files: QuotableFiles;
+  /** The excerpts by their file and first line. */
+  readonly #excerpts = new Map<string, Excerpt>();
+  /** The place for which each excerpt is shown. A mark without source stands for itself. */
+  readonly #shown = new Map<Excerpt | SourceMark, Quotable>();
+  #lineCount = 0;
+
+  constructor(marks: readonly SourceMark[], files: QuotableFiles) {
+    this.#marks = marks;
+    this.#files = files;
+  }
+
+  /** Shows a marked line in any case, and its function if the limit allows. */
+  addMark(mark: SourceMark): void {
+    const excerpt = this.#excerptAt(mark);
+    if (excerpt === undefined || mark.line === undefined) {
+      this.#shown.set(mark, mark);
+      return;
+    }
+    const lines = excerpt.missingAround(mark.line);
+    this.#show(excerpt, mark, this.#fits(lines) ? lines : [mark.line]);
+  }
+
+  /** Shows the function of a block if the limit allows. */
+  addBlock(block: Block): void {
+    const excerpt = this.#excerptAt(block);
+    if (excerpt === undefined) return;
+    const lines = excerpt.missingOf({ from: block.line, to: block.lastLine });
+    if (this.#fits(lines)) this.#show(excerpt, block, lines);
+  }
+
+  quotes(): Quote[] {
+    const marks = this.#visibleMarks();
+    return [...this.#shown].map(([shown, reason]) => {
+      if (!(shown instanceof Excerpt)) {
+        const title = this.#titleAt(shown);
+        return { place: shown, title, marks: [shown], lines: [] };
+      }
+      const own = marks.filter((mark) => this.#excerptAt(mark) === shown);
+      const place = own[0] ?? reason;
+      const title = this.#titleAt(place, shown);
+      return { place, title, marks: own, lines: shown.quoteLines() };
+    });
+  }
+
+  #fits(lines: readonly number[]): boolean {
+    return this.#lineCount + lines.length <= MAX_LINES;
+  }
+
+  #show(excerpt: Excerpt, reason: Quotable, lines: readonly number[]): void {
+    const sizeBefore = excerpt.size;
+    excerpt.show(lines);
+    this.#lineCount += excerpt.size - sizeBefore;
+    getOrInsert(this.#shown, excerpt, () => reason);
+  }
+
+  /**
+   * Returns the marks whose lines are shown. A caller's mark refers to the mark
+   * before it, so it is visible only together with that mark.
+   */
+  #visibleMarks(): SourceMark[] {
+    const isShown = (mark: SourceMark | undefined) =>
+      mark !== undefined &&
+      (this.#shown.has(mark) || this.#excerptAt(mark)?.shows(mark));
+    return this.#marks.filter((mark, i) =>
+      isShown(mark) && (mark.kind !== "caller" || isShown(this.#marks[i - 1]))
+    );
+  }
+
+  #titleAt({ name = "" }: Quotable, excerpt?: Excerpt): string {
+    const shortName = this.#files.shortNames?.get(name) ?? name;
+    return titleOf(shortName, excerpt?.definition);
+  }
+
+  /** Returns the excerpt of the function around a place, unless the place can't be quoted. */
+  #excerptAt(place: Quotable): Excerpt | undefined {
+    const source = this.#files.sourceAt(place);
+    if (source === undefined || place.line === undefined) return undefined;
+    const definition = source.functions.around(place.line);
+    const key = `${place.file}:${definition.from}`;
+    const create = () => new Excerpt(source, definition);
+    return getOrInsert(this.#excerpts, key, create);
+  }
 }

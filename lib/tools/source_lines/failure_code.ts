@@ -20,7 +20,7 @@ import { isOwnFile } from "../languages/shared/own_files.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { isWithin } from "../source/span.ts";
 import { Helpers } from "./helpers.ts";
-import { findLeads, type Lead } from "./leads.ts";
+import { findLeads, type Lead, maySuspectCallees } from "./leads.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import { idOf, type Part, ProgramText } from "./program_text.ts";
 import type { SenderIndex } from "./senders.ts";
@@ -28,6 +28,8 @@ import type { SourceFiles } from "./source_files.ts";
 
 /** The largest number of parts that are returned. The search for callees also stops there. */
 const MAX_PARTS = 12;
+/** The largest number of constants that are returned for one part. */
+const MAX_CONSTANTS = 5;
 /** The largest number of pieces into which the branches of a dispatcher cut a function. */
 const MAX_PIECES = 50;
 /** The largest number of types whose branches are looked for. A faulty node may invent one for each message. */
@@ -52,20 +54,26 @@ export class FailureCode {
     this.#helpers = new Helpers(run.table, index, this.#text);
   }
 
-  /** Returns the functions and branches, by importance. */
+  /** Returns the functions and branches by importance, each followed by its constants. */
   blocks(): Block[] {
+    const hasCallees = maySuspectCallees(this.#run);
     const onLeads = withoutDuplicates(
       findLeads(this.#run).flatMap((lead) => {
         const parts = this.#follow(lead);
-        return [...parts, ...this.#findCallees(parts)];
+        return hasCallees ? [...parts, ...this.#findCallees(parts)] : parts;
       }),
     );
     // The code around a branch may parse the request, or build the reply.
     const enclosing = onLeads.flatMap(({ file, from: line }) =>
       this.#text.functionAt({ file, line }) ?? []
     );
-    return withoutDuplicates([...onLeads, ...enclosing])
+    const parts = withoutDuplicates([...onLeads, ...enclosing])
       .slice(0, MAX_PARTS)
+      .flatMap((part) => [
+        part,
+        ...this.#text.constantsOf(part).slice(0, MAX_CONSTANTS),
+      ]);
+    return withoutDuplicates(parts)
       .flatMap((part) => this.#text.withoutBranches(part).slice(0, MAX_PIECES))
       .map(({ file, from, to }) => ({ file, line: from, lastLine: to }));
   }
@@ -113,7 +121,8 @@ export class FailureCode {
     for (const part of reached) {
       if (reached.size > MAX_PARTS) break;
       for (const callee of this.#text.calleesOf(part)) {
-        if (!this.#helpers.has(callee)) reached.add(callee);
+        if (this.#helpers.has(callee) || this.#text.isTrivial(callee)) continue;
+        reached.add(callee);
       }
     }
     const rankOf = (part: Part) => this.#text.isPlain(part) ? 1 : 0;

@@ -24,6 +24,7 @@ import type { Failed } from "../diagnosis/examine.ts";
 import { isReplicatedConflict } from "../diagnosis/replication.ts";
 import { isWorthTracing } from "../diagnosis/selection.ts";
 import type { Place } from "../languages/shared/place.ts";
+import type { Rejection } from "../runner/network.ts";
 
 /**
  * The thing that some code did with a message. "could-send" stands for code
@@ -55,6 +56,7 @@ export function findLeads(run: Failed): Lead[] {
   if (breaches.length > 0) {
     return breaches.flatMap((mark) => breachLeads(mark, run));
   }
+  if (findWrongOutput(run)) return wrongOutputLeads(run);
   if (isReplicatedConflict(run)) return replicatedConflictLeads(run);
   const blamed = findBlamedMarks(run);
   const blamedLeads = blamed.flatMap((mark) => markLeads(mark, run));
@@ -71,7 +73,6 @@ export function findLeads(run: Failed): Lead[] {
   const unanswered = leadTo("handled", findUnansweredRequest(run));
   const lastResorts: Lead[] = unanswered.length > 0 ? ["loop"] : [
     ...writerLeads(failed, run),
-    ...unusedSenderLeads(failed, run),
     ...replicationLeads(run),
   ];
   return [
@@ -79,11 +80,41 @@ export function findLeads(run: Failed): Lead[] {
     ...reaperLeads(run),
     ...blamedLeads,
     ...upstreamLeads(failed, run),
+    ...unusedSenderLeads(failed, run),
     ...refusalLeads(failed, run),
     ...failed.flatMap((entry) => handlerLeads(entry, run)),
     ...run.marks.flatMap((mark) => markLeads(mark, run)),
     ...lastResorts,
   ];
+}
+
+/**
+ * Whether the functions that a lead's code calls may have the mistake. They may
+ * have computed a wrong value, but a wrong name is where the message is built.
+ */
+export function maySuspectCallees(run: Failed): boolean {
+  const output = findWrongOutput(run);
+  if (output === undefined) return true;
+  const { keys: missingFields = [], values = [] } = output;
+  return missingFields.length === 0 && values.length > 0;
+}
+
+/**
+ * Returns the rejected line of output, if the failure is about its contents. A
+ * reply to a client that is gone is only late.
+ */
+function findWrongOutput(
+  { result: { rejections: [first] }, symptoms: { isFlood, isSlow } }: Failed,
+): Rejection | undefined {
+  return isFlood || isSlow || first?.goneClient ? undefined : first;
+}
+
+/** Leads only to the handlers that were at work. The rest of the protocol didn't print the line. */
+function wrongOutputLeads(run: Failed): Lead[] {
+  const failed = findFailedOperations(run);
+  return failed.length > 0
+    ? failed.flatMap((entry) => handlerLeads(entry, run))
+    : run.marks.flatMap((mark) => markLeads(mark, run));
 }
 
 /** Leads to the code that sent a message which breaks Raft, and to the handler if it is a reply. */
@@ -210,15 +241,17 @@ function deliversValue({ labels }: Mark): boolean {
   return labels.some(({ kind }) => kind === "gets-value");
 }
 
-/** Leads to the code that could have passed the failed requests on, if a node never sent anything. */
+/** Leads to the code that could have passed the failed requests on, such as a timer, if a node never sent anything. */
 function unusedSenderLeads(
   failed: readonly HistoryEntry[],
   { notes, table }: Failed,
 ): Lead[] {
   if (!notes.some(({ kind }) => kind === "never-sent")) return [];
-  return failed.flatMap((entry) =>
-    leadTo("could-send", table.requestOf(entry))
-  );
+  const requests = failed.map((entry) => table.requestOf(entry));
+  return [
+    "background",
+    ...requests.flatMap((request) => leadTo("could-send", request)),
+  ];
 }
 
 /**

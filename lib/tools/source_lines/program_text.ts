@@ -43,6 +43,15 @@ const READS_INPUT = /\bstdin\b|\binput\(\)/i;
 const DECIDES = /\b(if|for|while|loop|switch|select|match|try|except|catch)\b/;
 /** Matches a line whose statement goes on in the next one. */
 const UNFINISHED = /[,([{]$/;
+/** Matches a statement that only takes or releases a lock. */
+const LOCKS = /^(defer )?[\w.]+\.R?(Lock|Unlock)\(\)$|^(async )?with [\w.]+:$/;
+/** Matches the statement of a getter or a counter, such as `return s.peers` or `count += 1`. */
+const GETS_OR_COUNTS = /^(return [\w.#]+|[\w.#]+(\+\+| \+= 1));?$/;
+/** Captures the name in `RETRY_MS = 100` or `const wait time.Duration = 5 * time.Second`. */
+const NUMERIC_CONSTANT =
+  /^(?:(?:pub|export|const|static|var|let) )*(\w+)(?::? +[\w.]+)? += .*\b\d/;
+/** Matches the first line of a list of Go's declarations. */
+const OPENS_DECLARATIONS = /^(const|var) \($/;
 /** A plain function has at most this many statements. */
 const MAX_PLAIN_STATEMENTS = 2;
 /** A name or a type with more candidates than this is too ambiguous to follow. */
@@ -74,6 +83,8 @@ export class ProgramText {
   readonly #definitions: Part[] = [];
   readonly #definitionsByName: ReadonlyMap<string | undefined, readonly Part[]>;
   readonly #branches: Part[] = [];
+  /** The top-level statements that give a name to a number, by that name. */
+  readonly #constants = new Map<string, Part[]>();
   /** The outermost branch around each line, by the key of its place. */
   readonly #branchAt = new Map<string, Part>();
   // Without these two caches, a long file would take quadratic time.
@@ -134,6 +145,14 @@ export class ProgramText {
       .flatMap((text) => this.#findNamedIn(text, part.file));
   }
 
+  /** Returns the definitions of the numbers that a part uses, such as timeouts and limits. */
+  constantsOf(part: Part): Part[] {
+    const words = new Set(this.#essentialTextOf(part).join(" ").match(/\w+/g));
+    return [...words].flatMap((word) =>
+      chooseNearest(this.#constants.get(word) ?? [], part.file)
+    );
+  }
+
   /** Returns the functions that run in threads, tasks and timers, or that sleep. */
   background(): Part[] {
     return this.#lines.flatMap((code) => {
@@ -182,6 +201,16 @@ export class ProgramText {
     return true;
   }
 
+  /** Whether a function is only a getter, a counter, or a declaration in a trait. */
+  isTrivial(part: Part): boolean {
+    const { file, from, to } = part;
+    const isRust = /\bfn /.test(this.#textAt(file, from));
+    if (isRust && this.#textAt(file, to).endsWith(";")) return true;
+    const [statement = "", ...others] = this.#essentialTextOf(part)
+      .filter((text) => !LOCKS.test(text));
+    return others.length === 0 && GETS_OR_COUNTS.test(statement);
+  }
+
   #addFile(file: string, types: readonly string[]): void {
     const { lines, functions: { outline, all } } = this.#sources(file);
     const withCode = linesOf({ from: 1, to: lines.length })
@@ -191,11 +220,23 @@ export class ProgramText {
       this.#definitions.push({ ...definition, file });
     }
     for (const line of withCode) {
-      this.#lines.push({ file, line, text: outline.text(line) });
+      const code = { file, line, text: outline.text(line) };
+      this.#lines.push(code);
+      const parent = outline.parent(line);
+      const isTopLevel = parent === 0 ||
+        OPENS_DECLARATIONS.test(outline.text(parent));
+      if (isTopLevel) this.#addIfConstant(code);
     }
     for (const branch of findBranches(withCode, outline, types)) {
       this.#addBranch({ ...branch, file });
     }
+  }
+
+  #addIfConstant({ file, line, text }: CodeLine): void {
+    const [, name] = NUMERIC_CONSTANT.exec(text) ?? [];
+    if (name === undefined) return;
+    const part = { file, from: line, to: line };
+    getOrInsert(this.#constants, name, () => []).push(part);
   }
 
   #addBranch(branch: Part): void {

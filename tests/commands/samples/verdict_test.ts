@@ -481,7 +481,7 @@ Deno.test("samples: only a run in virtual time has a seed and a date to repeat i
   assertEquals(await factsOf({ seed, date }), { json, repeat: undefined });
   assertEquals<unknown>(await factsOf(IN_VIRTUAL_TIME), {
     json: { ...json, seed, date },
-    repeat: `add --seed ${seed} --date ${date}`,
+    repeat: `add --seed ${seed}`,
   });
 });
 

@@ -18,7 +18,8 @@ import { folderWith, posixTest } from "../../tools/languages/fakes.ts";
 import { fakeSignals, fakeTerminal } from "../fake_computer.ts";
 import { captureConsole } from "../helpers.ts";
 
-const CLEAR = "\x1b[H\x1b[2J";
+/** Scrolls the screen away, so that the scrollback keeps its rows. */
+const CLEAR = `${"\n".repeat(24)}\x1b[H\x1b[J`;
 const STATUS = "! gyre test: watching";
 
 interface Step {

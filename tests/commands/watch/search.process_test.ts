@@ -67,7 +67,12 @@ async function search(result: CommandResult, changes: {
         return result;
       },
     }) as unknown as SimCommand;
-  const output = { isJson: false, isVerbose: false, isRow: false };
+  const output = {
+    isJson: false,
+    isVerbose: false,
+    isRow: false,
+    isWatched: true,
+  };
   const searched = await searchBriefly(
     task,
     workshop,
@@ -132,7 +137,7 @@ test("short search: refused flags cost only the search, but other errors are thr
   await assertRejects(() => search(PASS, { refusal: new Error("a bug") }));
 });
 
-test("short search: a failure is printed and recorded, and leaves rows for the test's verdict", async () => {
+test("short search: a failure is printed and recorded in full", async () => {
   const failure = resultWith("invalid", {
     lines: Array.from({ length: 20 }, (_, i) => `line ${i}`),
     stored: storedIn("run"),
@@ -148,8 +153,6 @@ test("short search: a failure is printed and recorded, and leaves rows for the t
     path: "run",
   });
   assertEquals(lines.filter((line) => /line \d/.test(line)).length, 20);
-  const fitted = await search(failure, { output: { rows: 12 } });
-  assertEquals(fitted.lines.length, 9);
 });
 
 test("short search: without a verdict, the test can't count on it", async () => {

@@ -51,7 +51,7 @@ const textOf = async (program: FakeProgram) =>
 Deno.test("callbacks: a reaper whose thread has died has stopped, and the verdict leads with its exception", async () =>
   match(
     await textOf(solution(2000, 7)),
-    /^Invalid: a thread of n1 died of KeyError: 3 \(a\.py:7\)\.\n +The failed check: \d\d callbacks are still pending after 3.0 s: reaping has stopped.*\n +expected +0 .*\n +found +\d\d .*\n\nSeen: the RPC .*its callback, or an earlier one,/,
+    /^Invalid: a thread of n1 died of KeyError: 3 \(a\.py:7\)\.\n[^]*\n +The failed check: \d\d callbacks are still pending after 3.0 s: reaping has stopped.*\n +expected +0 .*\n +found +\d\d .*\nSeen: the RPC .*its callback, or an earlier one,/,
   ));
 
 Deno.test("callbacks: a reaper that goes on with a long threshold is only late", async () => {
@@ -69,7 +69,7 @@ Deno.test("callbacks: a pass names what no count can show", async () =>
 Deno.test("callbacks: the verdict shows an RPC that stayed, and its age", async () =>
   match(
     await textOf(solution(Infinity)),
-    /\nSeen: the RPC with the 'msg_id' 1 got no reply, and n1 still counted its callback 10\.0\d\d s after sending it\.\n\n +> +0\.00\d s +n1 → n3 +echo .*its callback stays\n/,
+    /\n +> +0\.00\d s +n1 → n3 +echo .*its callback stays\n[^]*\nSeen: the RPC with the 'msg_id' 1 got no reply, and n1 still counted its callback 10\.0\d\d s after sending it\.\n/,
   ));
 
 /** A correct solution, except at the end of its input. */
@@ -142,7 +142,7 @@ const SLIPS: [RegExp, (node: FakeNode) => Fields | void][] = [
   ],
   [/count/, () => ({ count: "0" })],
   [
-    /print logs to stderr\.\n {2}reaped 2\n\n/,
+    /print logs to stderr\.\n[^]*\n {2}reaped 2\n/,
     (node) => node.options.onLine("reaped 2"),
   ],
   [

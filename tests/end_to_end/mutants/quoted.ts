@@ -1,42 +1,37 @@
-/** Decides whether Gyre's output quotes a line of source on the first screen. */
+/** Reads the lines of source that Gyre's output quotes. */
 
-export const SCREEN = { rows: 30, columns: 100 };
+/** The share of failing mutants whose changed line must be quoted. */
+export const LEAST_SHARE = 0.9;
+/** The limit on the median number of quoted lines. */
+export const MOST_LINES = 60;
 
 /** Matches a row of an excerpt, such as `  > 12 | code  ← remark`. */
-const EXCERPT_ROW = /^[ >]*(\d+) \| (.*?)(?: +← .*)?$/;
+const EXCERPT_ROW = /^[ >]*(\d+) \|(.*?)(?: +← .*)?$/gm;
 
 const withoutSpaces = (text: string) => text.replace(/\s/g, "");
 
-/** Returns the lines of output that fit on the screen. A long one takes several rows. */
-function firstScreen(stdout: string): string[] {
-  let rows = 0;
-  return stdout.split("\n").filter((text) => {
-    rows += Math.ceil([...text].length / SCREEN.columns) || 1;
-    return rows <= SCREEN.rows;
-  });
+function quotedLines(stdout: string): { line: number; code: string }[] {
+  // The rest of a wrapped line has no number.
+  const unwrapped = stdout.replace(/\n +\| +(?![ ^])/g, " ");
+  return [...unwrapped.matchAll(EXCERPT_ROW)].map(([, line, code = ""]) => ({
+    line: Number(line),
+    code: withoutSpaces(code).replace(/⋯$/, ""),
+  }));
 }
 
-/**
- * A row must have the line's number and its text, which may be cut off with "…".
- * A row that joins several lines, such as a short `if`, quotes all that it shows in full.
- */
+/** A row must have the line's number and its text. */
 export function isQuoted(
   stdout: string,
   { source, line }: { source: string; line: number },
 ): boolean {
-  const lines = source.split("\n").map(withoutSpaces);
-  // The rest of a wrapped line has no number.
-  const rows = firstScreen(stdout).join("\n").replace(/\n +\| +(?![ ^])/g, " ")
-    .split("\n");
-  return rows.some((row) => {
-    const [, number, code] = EXCERPT_ROW.exec(row) ?? [];
-    const first = Number(number);
-    if (code === undefined || first > line) return false;
-    const shown = withoutSpaces(code);
-    const expected = lines.slice(first - 1, line).join("");
-    const isCut = first === line && /.…$/.test(shown);
-    return isCut
-      ? expected.startsWith(shown.slice(0, -1))
-      : shown.startsWith(expected);
-  });
+  const code = withoutSpaces(source.split("\n")[line - 1] ?? "");
+  return quotedLines(stdout).some((row) =>
+    row.line === line && row.code === code
+  );
+}
+
+/** Returns the median number of lines that some outputs quote, including blank lines. */
+export function medianLines(runs: readonly { stdout: string }[]): number {
+  const counts = runs.map(({ stdout }) => quotedLines(stdout).length);
+  return counts.sort((a, b) => a - b)[Math.floor(counts.length / 2)] ?? 0;
 }

@@ -1,9 +1,9 @@
-/** A failure's first screen quotes the faulty line, and claims nothing false. `deno task bench quotes` prints the shares. */
+/** A failure quotes the faulty line, and claims nothing false. `deno task bench quotes` prints the shares. */
 import { assert, assertEquals } from "@std/assert";
 import { failedClaims } from "../../gallery/claims/check.ts";
 import { runsIn } from "../../gallery/claims/run.ts";
 import { isFull } from "../../support/form.ts";
-import { isQuoted } from "./quoted.ts";
+import { isQuoted, LEAST_SHARE, medianLines, MOST_LINES } from "./quoted.ts";
 import { failingMutants, type Run, runSolution } from "./runs.ts";
 import { SOLUTIONS } from "./solutions.ts";
 
@@ -15,7 +15,6 @@ const QUOTED = {
   "4-go-43-2": "old+body.Delta → old-body.Delta",
   "5b-python-50-9": "len(result) < POLL_LIMIT → len(result) > POLL_LIMIT",
 };
-const LEAST_SHARE = 2 / 3;
 
 const checkout = Deno.env.get("GYRE_CHECKOUT");
 
@@ -47,10 +46,13 @@ if (isFull) {
     });
   }
 
-  Deno.test("two in three failing mutants have their changed line quoted", async (t) => {
+  Deno.test("nine in ten failing mutants have their changed line quoted", async (t) => {
     const runs = await Array.fromAsync(failingMutants({ checkout }));
     await t.step("none gets a false claim", () => {
       assertEquals(runs.flatMap(falseClaimsOf), []);
+    });
+    await t.step("the quotes are short", () => {
+      assert(medianLines(runs) <= MOST_LINES, `${medianLines(runs)} lines`);
     });
     const misses = runs.filter(({ stdout, mutant }) =>
       !isQuoted(stdout, mutant)

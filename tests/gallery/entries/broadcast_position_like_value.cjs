@@ -26,7 +26,7 @@ node.on("entry", ({ position, message }, src) => {
   node.send(src, { type: "have", upto: position });
 });
 node.on("have", ({ upto }, src) => {
-  // Bug (not named): earlier positions may still be missing.
+  // Bug (quoted): earlier positions may still be missing.
   // Repair: if (upto === (acked[src] ?? 0)) acked[src] = upto + 1;
   acked[src] = Math.max(acked[src] ?? 0, upto + 1);
 });

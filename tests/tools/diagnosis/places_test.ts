@@ -35,8 +35,8 @@ async function marksOf(changes: object, lines?: Partial<SourceLines>) {
     awaitsLines: false,
   };
   return STACK_RULES.flatMap((rule) => rule.places?.(run) ?? []).map((
-    { line, looksAhead, tone, label, text },
-  ) => `${line}${looksAhead ? "…" : ""} ${tone}: ${label}: ${text}`);
+    { line, tone, label, text },
+  ) => `${line} ${tone}: ${label}: ${text}`);
 }
 
 Deno.test("marks: an unreleased lock comes first, and then the deepest thread that waits for it", async () => {
@@ -52,8 +52,8 @@ Deno.test("marks: an unreleased lock comes first, and then the deepest thread th
   assertEquals(
     await marksOf({ stacks }, { unreleased: [{ node: "n0", stack: [at(2)] }] }),
     [
-      "2… blamed: Locked here: n0 never released this lock",
-      "5… blamed: Waits here: 2 goroutines of n0, in Lock",
+      "2 blamed: Locked here: n0 never released this lock",
+      "5 blamed: Waits here: 2 goroutines of n0, in Lock",
       "20 related: Leads to: main.go:5",
       "8 blamed: Waits here: 1 goroutine of n0, in select",
     ],

@@ -15,8 +15,8 @@ const renderer = () =>
     "big.py": "large",
   }));
 
-async function parts(marks: SourceMark[], room = 30): Promise<string[]> {
-  const { text } = await renderer().render(marks, room);
+async function parts(marks: SourceMark[]): Promise<string[]> {
+  const { text } = await renderer().render(marks);
   return text.split(/(?=<div|<p )/);
 }
 
@@ -29,13 +29,6 @@ test("excerpt: a block's remark follows its last line, and names its lines", asy
     '<div class="remark unused"><b>Here</b> lines 8 to 9</div>',
     '<div class="line " data-line="10"><code style="--indent:4">    f = 10</code></div></figure>',
   ]);
-});
-
-test("excerpt: the frame takes two rows, and each remark one", async () => {
-  const count = async (room: number) =>
-    (await parts([mark(9)], room)).filter((part) => part.includes("data-line"))
-      .length;
-  assertEquals([await count(6), await count(7)], [3, 4]);
 });
 
 test("excerpt: a file of unknown age gets a warning, unless the run has read the line", async () => {
@@ -83,7 +76,6 @@ Deno.test("a selected message shows its times, and why it has no code", async ()
       arrow(4, "n0", "n1", { senders: [mark(1, { file: "big.py" })] }),
     ],
     renderer(),
-    30,
   );
   assertEquals(
     views.map(({ text }) =>

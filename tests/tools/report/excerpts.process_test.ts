@@ -38,12 +38,12 @@ function kindOf(file: string, program: Partial<RunProgram> = {}): string {
   return source.mayDiffer ? "doubtful" : "quoted";
 }
 
-async function show(file: string, lines: number[], room = 30): Promise<string> {
+async function show(file: string, lines: number[]): Promise<string> {
   const marks = lines.map((line): SourceMark => (
     { file, line, kind: "sent", tone: "blamed", label: "Here" }
   ));
   const renderer = new ExcerptRenderer(readSources(marks, SCRIPT));
-  return (await renderer.render(marks, room, [])).text;
+  return (await renderer.render(marks)).text;
 }
 
 /** Returns the first and the last line of each excerpt. */
@@ -140,15 +140,13 @@ test("an excerpt has one function, with all its marks", async () => {
   const file = write("windows.py", SOURCE);
   assertEquals(rangesOf(await show(file, [16, 5])), ["15-16", "1-6"]);
   assertEquals(rangesOf(await show(file, [5, 10, 6])), ["1-6", "8-11"]);
-  assertEquals(rangesOf(await show(file, [5], 4)), ["4-6"]);
   match(await show(file, [17]), /lines may have moved/);
 });
 
-test("a string keeps its colour if it starts before the excerpt", async () => {
+test("a string keeps its colour in each of its lines", async () => {
   const html = await show(
     write("colours.py", SOURCE.replaceAll("\n", "\r\n")),
     [3],
-    4,
   );
   match(html, /data-line="3">.*<span class="hljs-string"> +but only once\./);
   match(html, /data-line="4">.*<span class="hljs-keyword">for</);

@@ -5,7 +5,6 @@ import {
   namesOf,
   type Report,
   reportHtml,
-  roomBelow,
 } from "../../../lib/tools/report/pages/first_screen.ts";
 import { layOutPanes } from "../../../lib/tools/report/pages/story_panes.ts";
 import type { Diagnosed } from "../../../lib/tools/diagnosis/diagnose.ts";
@@ -56,13 +55,6 @@ Deno.test("report: the first screen omits absent facts, panes, commands and sect
       "",
     ],
   );
-});
-
-Deno.test("report: each row of the verdict takes room from the code", () => {
-  const room = (headline: string, text: string, rows: string[] = []) =>
-    roomBelow({ shade: "", headline, notes: [{ text, rows }] });
-  assertEquals(room("a".repeat(100), "a".repeat(160)), 30);
-  assertEquals(room("a".repeat(101), "a".repeat(161), ["a"]), 26);
 });
 
 Deno.test("report: a run is named by its challenge, or else by its workload", () => {

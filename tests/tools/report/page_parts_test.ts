@@ -9,8 +9,7 @@ import { renderMessageViews } from "../../../lib/tools/report/pages/selection.ts
 import { testOn } from "./test_on.ts";
 
 const excerpts = {
-  render: (senders: string[], rows: number) =>
-    Promise.resolve(`${senders} in ${rows} rows`),
+  render: (senders: string[]) => Promise.resolve(`${senders}`),
 };
 
 const viewsOf = (...arrows: object[]) =>
@@ -25,7 +24,6 @@ const viewsOf = (...arrows: object[]) =>
       ...facts,
     })) as never,
     excerpts as never,
-    20,
   );
 
 Deno.test("selection: each message has a view with its body and its code, which its own rule shows", async () => {
@@ -35,7 +33,7 @@ Deno.test("selection: each message has a view with its body and its code, which 
     `<div class="view" data-message="0"><p><b>n0 → n1</b> <span class="soft">sent at 0.000 s</span></p>
 <pre>&lt;a></pre>
 <p class="soft"></p>
-a.py in 13 rows</div>`,
+a.py</div>`,
   );
   assertEquals(
     style,

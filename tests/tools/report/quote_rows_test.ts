@@ -1,9 +1,7 @@
 /** The rows of one quoted function, at the limits of their width. */
 import { assertEquals } from "@std/assert";
 import { quoteRows } from "../../../lib/tools/report/story/quote_rows.ts";
-import { joinShortBlocks } from "../../../lib/tools/report/story/short_blocks.ts";
 import { BRIEF, type Style } from "../../../lib/tools/report/story/style.ts";
-import { checkTable, forAll } from "../../commands/check_table.ts";
 
 const STYLE = { ...BRIEF, columns: 80 };
 /** The width that a line with a number of one digit has for its code. */
@@ -47,12 +45,18 @@ Deno.test("quote: lines lose their common indentation, and a long one hangs belo
   ]);
 });
 
-Deno.test("quote: a remark follows its line, or else points up, unless the timeline has it", () => {
+Deno.test("quote: a blank line has only its number, and doesn't count for the indentation", () => {
+  assertEquals(rowsOf(["\ta", "", "\t\tb "]), [
+    "    1 | a",
+    "    2 |",
+    "    3 |   b",
+  ]);
+});
+
+Deno.test("quote: a remark follows its line, or else points up", () => {
   const code = "a".repeat(WIDTH - "  ← Here".length);
-  const known = { isInTimeline: true };
-  assertEquals(rowsOf([code], [known]), [`  > 1 | ${code}  ← Here`]);
-  assertEquals(rowsOf([`${code}a`], [known]), [`  > 1 | ${code}a`]);
-  assertEquals(rowsOf([` ${code}`, "b"], [known, {}]), [
+  assertEquals(rowsOf([code], [{}]), [`  > 1 | ${code}  ← Here`]);
+  assertEquals(rowsOf([` ${code}`, "b"], [{}]), [
     `  > 1 |  ${code}`,
     "      |  ^ Here",
     "    2 | b",
@@ -88,20 +92,4 @@ Deno.test("quote: without source, one row has the place, the code that the run h
   assertEquals([row([]), row([{}], "f()")], [["  a.py"], [
     "  a.py  f()  ← Here",
   ]]);
-});
-
-Deno.test("rows: only a whole short branch or list is joined, and none with a mark", async () => {
-  const rowCount = (text: string, marks: object[] = []) =>
-    joinShortBlocks(quoteOf(text.replaceAll("_", " ").split("|"), marks))
-      .length;
-  await checkTable(rowCount, {
-    ...forAll("if_a:|_b elif_a:|_b _else:|__b except:|_b if_a:_|\tb", 1),
-    ...forAll("a(|_b|); a[|_b|_c|], T{|_b|} a_=_{|_b|}) f(a,_{|_b|})", 1),
-    ...forAll("iffy:|_b a_if:|_b if_a:_b|_c if_a:|_b#c if_a:|b a(|_b", 2),
-    ...forAll("if_a:|_b|c", 2),
-    ...forAll("if_a:|_b|_c a(b|_c|) a(|_b|)_c a(|_b|c) _a(|__b|)", 3),
-    [`if_a:|_${"b".repeat(84)}`]: 1,
-    [`if_a:|_${"b".repeat(85)}`]: 2,
-  });
-  assertEquals(rowCount("a(|_b|)", [{ line: 2 }]), 3);
 });

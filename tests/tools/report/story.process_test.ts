@@ -63,9 +63,9 @@ test("story: after a repeat with other messages, the terminal and the report hav
   const problems = { ...repeat.problems, headline: "more" };
   const other = { ...repeat, problems };
   const text = textOf(first.tested, { ...found, other });
-  match(text, /^Challenge 3c.*\n\nThe rest describes a repeat .*:\nMore\.\n/);
+  doesNotMatch(text, /second run/);
   const html = await reportOf(first.tested, { found: { ...found, other } });
-  match(html, /The rest describes a repeat/);
+  match(html, /The rest describes a second run/);
   for (const rows of [text, rowsOf(html).join()]) {
     match(rows, /second message/);
     doesNotMatch(rows, /first/);

@@ -167,7 +167,7 @@ test("timeline: a storm shows the error replies that feed it", async () => {
     text,
     /sent copy to n\d, reply: error \{"code":12,"text":"no list"\} \(\d+ more/,
   );
-  assertMatch(text, /\nCause: .*, and got error 12 \(no list\)\.\n\nThe run/);
+  assertMatch(text, /\nCause: .*, and got error 12 \(no list\)\.\n\n/);
 });
 
 test("timeline: a storm of replies to replies is shown as such, without advice on retries", async () => {
@@ -184,7 +184,7 @@ test("timeline: a storm of replies to replies is shown as such, without advice o
     };
   });
   assertMatch(text, /n\d sent echo to n\d \(\d+ more/);
-  assertMatch(text, /\nCause: .* at least \d{3,} times\.\n\nThe run/);
+  assertMatch(text, /\nCause: .* at least \d{3,} times\.\n\n/);
 });
 
 test("timeline: a node that is ignored is marked, and not called stuck", async () => {

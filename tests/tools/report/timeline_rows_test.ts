@@ -4,7 +4,6 @@ import type { Story } from "../../../lib/tools/diagnosis/story/story.ts";
 import { buildTimeline } from "../../../lib/tools/report/story/events.ts";
 import {
   BRIEF,
-  rowsOf,
   sentenceRows,
   widthOf,
   wrapped,
@@ -183,16 +182,12 @@ Deno.test("style: a row breaks at a space, or else after a comma, in its second 
   ]);
 });
 
-Deno.test("style: the width has limits, and colours take no room", () => {
+Deno.test("style: the width has limits", () => {
   const widths = [10, 80, 500, undefined].map((columns) =>
     widthOf({ ...BRIEF, columns })
   );
   assertEquals(widths, [60, 80, 160, 100]);
   assertEquals(widthOf({ ...BRIEF, isUnwrapped: true }), Infinity);
-  assertEquals(
-    rowsOf(["", "abcd", "\x1b[31mabc\x1b[0m"], { ...BRIEF, columns: 3 }),
-    4,
-  );
 });
 
 Deno.test("timeline: a sender without debug information is named by its function, however long", () => {

@@ -140,16 +140,16 @@ Deno.test("a missing value has its cause, a timeline, a fix and the number of me
   });
   assertEquals(lines, [
     "Invalid: n1 is missing 1 of 1 acknowledged message, for example 8.",
-    "  expected  a list with 8  every message must reach every node",
-    "  found     []             operation 1, final read at n1",
-    "Cause: n0 sent the value 8 to n1, but that message was lost in a partition, like 1 later message with that value. No node tried again.",
+    "2 requests, 2.5 messages each, 1.0 s.",
     "     0.500 s  until 3.000 s, partition: n1 hears nothing from n0, n2",
     "     1.000 s  c1 → n0  broadcast message 8  operation 0",
     "  >           n0 → n1  tell message 8  ← lost",
     "  >  1.010 s  n2 → n1  tell message 8  ← lost",
     "    20.000 s  operation 1: c1 sent read to n1, result at 20.001 s: []",
+    "  expected  a list with 8  every message must reach every node",
+    "  found     []             operation 1, final read at n1",
+    "Cause: n0 sent the value 8 to n1, but that message was lost in a partition, like 1 later message with that value. No node tried again.",
     "Fix: wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait for that.",
-    "2 requests, 2.5 messages each, 1.0 s.",
   ]);
 });
 
@@ -342,7 +342,7 @@ Deno.test("kafka: a message that no poll returned comes with the last poll of it
     'no poll returned message 5 of key "1".',
   );
   assertStringIncludes(
-    steps[1]!,
+    steps.at(-1)!,
     "nothing  operation 1, final poll offsets {1:0} at n0",
   );
   assertStringIncludes(steps.join(), 'sent poll {"offsets":{"1":0}} to n0');
@@ -360,7 +360,7 @@ Deno.test("a cycle of transactions has one line for each step", () => {
     txn(["w", 1, 5], ["r", 2, 6]),
     txn(["w", 2, 6], ["r", 1, 5]),
   ]);
-  assertEquals(lines.slice(1, 3).map((line) => line.replace(";", "")).sort(), [
+  assertEquals(lines.slice(-2).map((line) => line.replace(";", "")).sort(), [
     "  operation 0 (n0) wrote 5 to key 1, read by operation 1",
     "  operation 1 (n0) wrote 6 to key 2, read by operation 0",
   ]);
@@ -510,7 +510,8 @@ Deno.test("rejected output comes before the missing reply that it causes, and is
     text,
     line: "hello",
   }] as const;
-  assertEquals(unanswered([], { rejections }).slice(0, 3), [
+  const [verdict, ...rest] = unanswered([], { rejections });
+  assertEquals([verdict, ...rest.slice(-2)], [
     `Invalid: ${text}.`,
     "  hello",
     `  none of 1 "echo" succeeded: no reply`,
@@ -638,13 +639,13 @@ Deno.test("a challenge's verdict starts with a capital, but a node's id keeps it
   assertStringIncludes(headline([]), "failed. alpha is missing");
 });
 
-Deno.test("the further lines of a node's error text are indented below the verdict", () => {
+Deno.test("the further lines of a node's error text are indented below the timeline", () => {
   const error = "13: Traceback:\nKeyError";
-  const [first, second] = verdictOn("unique-ids", [
+  const [first, ...rest] = verdictOn("unique-ids", [
     { f: "generate", status: "fail", code: 13, error },
   ]);
   assertStringIncludes(first!, "Traceback.");
-  assertStringIncludes(second!, "  KeyError");
+  assertStringIncludes(rest.join("\n"), "\n  KeyError");
 });
 
 Deno.test("an overwrite is found also if it follows the reply that shows the problem", () => {

@@ -72,7 +72,7 @@ Deno.test("flood: one that takes other links each time ends when time stands sti
     [0, 1].map((i) => peers[(turn++ * 7 + i * turn) % 11 % peers.length]!)
   );
   const { text, result } = await testProgram(VIRTUAL, some);
-  match(text, /too many to simulate\.\n\nCause: /);
+  match(text, /too many to simulate\.\n[^]*\nCause: /);
   assert(result.messageCount < 70_000);
 });
 
@@ -141,7 +141,7 @@ for (const latency of [0, 10, 1000]) {
     assertEquals(verdict, "unknown");
     match(
       text,
-      /flood of errors.*\n\nCause: Errors answer errors without end: (n\d) → n\d → \1/,
+      /flood of errors[^]*\nCause: Errors answer errors without end: (n\d) → n\d → \1/,
     );
   });
 }

@@ -99,6 +99,7 @@ Deno.test("a timed search says how many minutes 100 seeds would take, unless it 
       commandWith: () => "",
       searchWith: () => "",
       progress() {},
+      announce() {},
     }).run();
     return JSON.stringify(searched).match(/Rare bugs[^"]*/)?.[0];
   };

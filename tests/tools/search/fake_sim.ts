@@ -117,6 +117,7 @@ export async function sim(
       searchWith: (flags) =>
         shellCommand("sim", changeFlags(SIM.flags, args, flags)),
       progress() {},
+      announce() {},
     }).run();
     const isVerbose = args.includes("--verbose");
     const invocation = {
@@ -125,10 +126,12 @@ export async function sim(
       startedMs: 0,
       isVerbose,
     };
+    const again = "flags" in searched ? argsWith(searched.flags) : [];
     const command = {
       challenge: plan.challenge,
       simWords: "sim",
-      args: "flags" in searched ? argsWith(searched.flags) : [],
+      args: again,
+      shortArgs: again,
       directory,
       invocation,
     };

@@ -7,7 +7,6 @@ import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import {
   beyondChallenge,
   beyondPartitions,
-  crowdLines,
   type SearchedChallenge,
 } from "../../../lib/tools/search/beyond_challenge.ts";
 import {
@@ -20,7 +19,10 @@ import {
   Search,
   type SearchContext,
 } from "../../../lib/tools/search/search.ts";
-import { stepText } from "../../../lib/tools/search/words.ts";
+import {
+  stepText,
+  SWITCH_NOT_TESTED,
+} from "../../../lib/tools/search/words.ts";
 import { stopClock } from "../../support/stopped_clock.ts";
 import {
   faultOf,
@@ -78,6 +80,7 @@ async function search(
       steps.push(text.replace(" (0 s)", ""));
       clock.skip(msPerStep);
     },
+    announce() {},
     ...context,
   }).run();
   if (!("played" in end)) {
@@ -148,6 +151,82 @@ Deno.test("a dead thread is reported at once if its error names the line and has
   assert(await stepsAfter("KeyError: 1", [7]) > 0);
 });
 
+const withError = (fields: object = {}): Partial<TestResult> => ({
+  ...FAILS,
+  isShort: true,
+  threadError: {
+    node: "n0",
+    atMs: 0,
+    text: "KeyError: 1",
+    stack: [{ file: "a.py", line: 7 }],
+    endsThread: true,
+    ...fields,
+  },
+});
+
+Deno.test("an error that names its line waits for no experiments, except with --verbose", async () => {
+  const experiments = async (
+    result: Partial<TestResult>,
+    isVerbose = false,
+  ) => {
+    const engine = engineOf(() => result, findsNoSwitch);
+    const { steps, lines } = await search(engine, { isVerbose });
+    if (steps.some((step) => step.includes("thread switch"))) return "run";
+    return lines.includes(SWITCH_NOT_TESTED) ? "offered" : "skipped";
+  };
+  assertEquals(await experiments(withError()), "skipped");
+  assertEquals(
+    await experiments({ ...withError(), hasPauses: true }),
+    "offered",
+  );
+  assertEquals(await experiments(withError(), true), "run");
+  assertEquals(await experiments(withError({ stack: [] })), "run");
+  const raced = { ...withError(), races: [raceAt(1)] };
+  assertEquals(await experiments(raced, true), "skipped");
+});
+
+/** Returns what a search announces, and "shrinks" when it starts to shrink. */
+async function announcements(
+  resultOf: (seed: number) => Partial<TestResult>,
+  plan: Partial<SearchPlan> = {},
+) {
+  const events: string[] = [];
+  const engine = engineOf(({ seed }) => resultOf(seed), {
+    shrink(small) {
+      events.push("shrinks");
+      return Promise.resolve({ small, isCutShort: false });
+    },
+  });
+  await search(engine, plan, { announce: (lines) => events.push(...lines) });
+  return events;
+}
+
+Deno.test("a failure is announced before it is shrunk, with its error and its line", async () => {
+  const end = ["  a.py:7", "The full report follows.", "shrinks"];
+  assertEquals(await announcements(() => withError()), [
+    "Seed 1 fails: a thread of n0 died of KeyError: 1.",
+    ...end,
+  ]);
+  const [, ...rest] = await announcements(() =>
+    withError({ endsThread: undefined })
+  );
+  assertEquals(rest, [
+    "Seen: a thread or task of n0 had an uncaught error or a panic at 0.00 s: KeyError: 1",
+    ...end,
+  ]);
+});
+
+Deno.test("only the first failure is announced, unless it is a data race that a worse one follows", async () => {
+  const seedsOf = async (...results: Partial<TestResult>[]) => {
+    const plan = { seeds: results.length, playsAll: true };
+    const events = await announcements((seed) => results[seed - 1]!, plan);
+    return events.flatMap((line) => /^Seed (\d)/.exec(line)?.[1] ?? []).join();
+  };
+  assertEquals(await seedsOf(PASSES, UNKNOWN), "");
+  assertEquals(await seedsOf(PASSES, FAILS, FAILS), "2");
+  assertEquals(await seedsOf(RACES, RACES, FAILS, FAILS), "1,3");
+});
+
 Deno.test("a failure isn't shrunk if the user has cut it, allows no time, or it doesn't repeat", async () => {
   const failing = engineOf(() => FAILS);
   assertEquals((await search(failing, { cut: {} })).lines, [
@@ -179,9 +258,7 @@ Deno.test("a failure's remarks have the other seeds, their races, and the limits
     "Other seeds that did not pass: 2",
     "Seed 1 of 2 fails",
     "The run",
-    "Two accesses in n0 are a data race, in seed 2:",
-    "  a.go:2  f  write",
-    "  a.go:2  f  write",
+    "n0 has a data race at a.go:2, in seed 2, which may be a separate bug. Fix: hold the same mutex at both accesses.",
     "No other check failed in 2 seeds.",
     "A smaller run may exist: --shrink-seconds allows more time.",
     "This run failed again in 1 of 3 attempts.",
@@ -499,19 +576,6 @@ Deno.test("an election run is never compared with runs that have only partitions
     play: (trial) => milder.play(trial).then(asElectionRun),
   });
   assertEquals(await beyondPartitions(run, context), undefined);
-});
-
-Deno.test("a run with more clients at once than its test says so, unless it has only a data race", () => {
-  assertEquals(crowdLines(CROWDED, CHALLENGE), [
-    "Here, a node serves up to 3 clients at once. In the test, it serves 1.",
-  ]);
-  assertEquals(crowdLines(CROWDED, { ...CHALLENGE, clientsPerNode: 3 }), []);
-  assert(
-    crowdLines(
-      { ...CROWDED, result: { ...CROWDED.result, ...RACES } },
-      CHALLENGE,
-    ).length === 0,
-  );
 });
 
 Deno.test("a pass has each hint once, with its lowest seed, and says if seeds waited or partitions cut nothing", async () => {

@@ -173,21 +173,18 @@ test("sim --bin: a search that passes says if a message was held back until init
 });
 
 test("sim --bin: a data race hides no failed check, and fails on its own", async () => {
-  const races = (text: string) => text.match(/a\.go:\d(?= .* read)/g);
+  const races = (text: string) => text.match(/(?<=^Also: .* at )a\.go:\d/gm);
   const worse = await sim("4 --bin BIN --seeds 50", racing(counter("write")));
   assertMatch(worse.text, /^Seed \d of 50 fails: n\d's final read returned/);
   assertMatch(
     worse.text,
     /\nAlso: n0 has a data race at a\.go:7, .* Fix: hold/,
   );
-  assertEquals(races(worse.text), ["a.go:8"]);
+  assertEquals(races(worse.text), ["a.go:7", "a.go:8"]);
   const alone = await sim("4 --bin BIN --seeds 5", racing(counter("cas")));
   assertMatch(alone.text, /^Seed 1 of 5 fails: n0 has a data race at a.go:7/);
-  assertMatch(
-    alone.text,
-    /race, in seed 1:\n.*\n.*\nNo other check failed in 5 seeds/,
-  );
-  // The source shows the first race, so no row repeats it.
+  assertMatch(alone.text, /, in seed 1, .*\nNo other check failed in 5 seeds/);
+  // The source shows the first race, so no note repeats it.
   assertMatch(alone.text, /a\.go:7, in f +← Data race: a read/);
   assertEquals(races(alone.text), ["a.go:8"]);
   assertEquals([worse.code, alone.code], [1, 1]);

@@ -163,7 +163,7 @@ Deno.test("a search that fails after a thread has died starts with its error, an
   const text = textWith({ isShort: true, threadError: died });
   match(
     text,
-    /^.*[Aa] thread of n1 died of KeyError: 1\.\n {2}The failed check: n\d is missing/,
+    /^.*[Aa] thread of n1 died of KeyError: 1\.\n[^]*\n {2}The failed check: n\d is missing/,
   );
   assert(!/Fix:|uncaught error or a panic/.test(text), text);
   match(textWith({ isShort: true, threadError }), /^.*is missing[^]*Fix:/);

@@ -1,44 +1,163 @@
-/** The choice of source lines when only a part of a function fits. */
-import { assertEquals } from "@std/assert";
+/** The functions that a verdict quotes, their order, and the folding of long ones. */
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import type { Block } from "../../../lib/tools/diagnosis/analysis/source_lines.ts";
 import type { SourceMark } from "../../../lib/tools/diagnosis/story/story.ts";
-import { Functions } from "../../../lib/tools/source/functions.ts";
+import { markAt } from "../../../lib/tools/source/quote.ts";
 import { chooseQuotes } from "../../../lib/tools/source/quotes.ts";
+import { linesOf } from "../../../lib/tools/source/span.ts";
+import { block, mark, outlined, PYTHON } from "./sources.ts";
 
-const SOURCE = [
-  "def count():",
-  "    two = 2",
-  "    three = 3",
-  "    four = 4",
-  "    five = 5",
-  "    marked = 6",
-  "    seven = 7",
-  "    eight = 8",
-  "    nine = 9",
-  "    ten = 10",
-];
-const MARK: SourceMark = {
-  file: "node.py",
-  line: 6,
-  kind: "crash",
-  tone: "blamed",
-  label: "",
-};
-
-/** Returns the numbers of the source lines that get one of six rows. */
-function quotedLines(mark: SourceMark): number[] {
-  const file = { lines: SOURCE, functions: new Functions("node.py", SOURCE) };
-  const { shown } = chooseQuotes([mark], [], {
-    room: 6,
-    rowsOf: ({ lines }) => lines.length,
-    sourceAt: () => file,
+function choose(marks: SourceMark[], blocks: Block[] = [], text = PYTHON) {
+  const source = outlined("node.py", text);
+  return chooseQuotes(marks, blocks, {
+    sourceAt: ({ file }) => file === "node.py" ? source : undefined,
   });
-  return shown.flatMap(({ lines }) => lines).map(({ at }) => at);
 }
 
-Deno.test("quotes: the lines before a mark get more room than those after it", () => {
-  assertEquals(quotedLines(MARK), [2, 3, 4, 5, 6, 7]);
+/** Returns each quote in a form such as "first: 1-2⋯ 4". */
+function shown(...args: Parameters<typeof choose>): string[] {
+  return choose(...args).map(({ title, lines }) => {
+    const text = lines.map(({ at, fold }, i) => {
+      const continues = lines[i - 1]?.at === at - 1;
+      const goesOn = lines[i + 1]?.at === at + 1;
+      if (continues && goesOn) return "";
+      return `${continues ? "-" : " "}${at}${fold.trim()}`;
+    });
+    return `${title}:${text.join("")}`;
+  });
+}
+
+/** Returns a file whose functions f0, f1, … have the given numbers of lines. */
+function functionsOf(...lengths: number[]): string {
+  return lengths.map((length, i) =>
+    `def f${i}():${"\n    work()".repeat(length - 1)}`
+  ).join("\n");
+}
+
+Deno.test("quotes: a mark or a branch shows its whole function, and only once", () => {
+  assertEquals(shown([mark(4)]), ["first: 1-5"]);
+  assertEquals(shown([], [block(9, 9)]), ["second: 7-10"]);
+  assertEquals(shown([mark(2), mark(4)], [block(1, 5)]), ["first: 1-5"]);
 });
 
-Deno.test("quotes: the lines after a mark get more room if the mark looks ahead", () => {
-  assertEquals(quotedLines({ ...MARK, looksAhead: true }), [4, 5, 6, 7, 8, 9]);
+Deno.test("quotes: blank lines and comments stay, but a handler inside a function is folded", () => {
+  const text = [
+    "def main():",
+    "    # Set up.",
+    "",
+    "    a()",
+    '    @node.on("poll")',
+    "    def poll():",
+    "        b()",
+    "    c()",
+  ].join("\n");
+  assertEquals(shown([mark(4)], [], text), ["main: 1-5⋯ 8"]);
+});
+
+Deno.test("quotes: marks come first, then blocks, and then what may be a separate bug", () => {
+  const titles = (fields: Partial<SourceMark>, blocks = [block(12, 13)]) =>
+    choose([mark(4, fields)], blocks).map(({ title }) => title);
+  assertEquals(titles({ tone: "related" }), ["first", "third"]);
+  for (const kind of ["thread-error", "data-race"] as const) {
+    assertEquals(titles({ kind }), ["first", "third"]);
+    assertEquals(titles({ kind, tone: "related" }), ["third", "first"]);
+  }
+});
+
+Deno.test("quotes: a line of the timeline is quoted for itself only if no block can be", () => {
+  const sent = [mark(4, { isInTimeline: true })];
+  assertEquals(shown(sent, [block(12, 13)]), ["third: 12-13"]);
+  assertEquals(shown(sent, [block(1, 2, "gone.py")]), ["first: 1-5"]);
+  assertEquals(choose(sent, [block(1, 5)])[0]?.marks, sent);
+});
+
+Deno.test("quotes: a caller is marked only if the line that it calls is shown", () => {
+  const caller = mark(13, { kind: "caller" });
+  const marksOfCaller = (callee: SourceMark) =>
+    choose([callee, caller], [block(12, 13)]).at(-1)?.marks;
+  assertEquals(marksOfCaller(mark(4)), [caller]);
+  assertEquals(marksOfCaller(mark(4, { file: "gone.py" })), [caller]);
+  assertEquals(marksOfCaller(mark(4, { isInTimeline: true })), []);
+});
+
+Deno.test("quotes: a mark without source keeps its rank", () => {
+  const gone = mark(1, { file: "gone.py", name: "lost" });
+  assertEquals(shown([gone, mark(9)]), ["lost:", "second: 7-10"]);
+  assertEquals(shown([mark(9), gone]), ["second: 7-10", "lost:"]);
+});
+
+Deno.test("quotes: only a function of more than 60 lines is folded", () => {
+  assertEquals(shown([mark(40)], [], functionsOf(60)), ["f0: 1-60"]);
+  assertEquals(shown([mark(40)], [], functionsOf(61)), ["f0: 1⋯ 20-50⋯"]);
+  assertEquals(shown([], [block(1, 90)], functionsOf(90)), ["f0: 1-60⋯"]);
+  assertEquals(shown([mark(80)], [block(1, 90)], functionsOf(90)), [
+    "f0: 1-90",
+  ]);
+});
+
+Deno.test("quotes: a branch of a long function keeps the lines that lead into it", () => {
+  const filler = "        work()\n".repeat(70);
+  const text = `def serve():\n    while True:\n${filler}` +
+    "        if read:\n            reply()\n        work()";
+  assertEquals(shown([], [block(73, 74)], text), ["serve: 1-2⋯ 73-74⋯"]);
+});
+
+Deno.test("quotes: beyond 150 lines, a block is left out, and a mark keeps only its line", () => {
+  const text = functionsOf(50, 50, 50, 2);
+  const blocks = [block(1, 1), block(51, 51), block(101, 101), block(151, 151)];
+  const three = ["f0: 1-50", "f1: 51-100", "f2: 101-150"];
+  assertEquals(shown([], blocks, text), three);
+  const marks = [2, 52, 102, 152].map((line) => mark(line));
+  assertEquals(shown(marks, [], text), [...three, "f3: 151-152"]);
+  assertEquals(
+    shown(marks, [], functionsOf(50, 50, 50, 9)).at(-1),
+    "f3: 151-152⋯",
+  );
+});
+
+Deno.test("quotes: each mark is shown, the limit holds, and no code is hidden without a sign", () => {
+  const lengths = fc.array(fc.integer({ min: 1, max: 120 }), { minLength: 1 });
+  const lines = fc.uniqueArray(fc.nat(999));
+  fc.assert(fc.property(lengths, lines, lines, (lengths, marked, blocked) => {
+    const text = functionsOf(...lengths);
+    const toLine = (n: number) => 1 + n % text.split("\n").length;
+    const marks = marked.map((n) => mark(toLine(n)));
+    const blocks = blocked.map((n) => block(toLine(n), toLine(n) + 5));
+    const quotes = choose(marks, blocks, text);
+    assertEquals(new Set(quotes.flatMap(({ marks }) => marks)), new Set(marks));
+    const count = quotes.flatMap(({ lines }) => lines).length;
+    assert(count <= 150 + 2 * marks.length, `${count} lines`);
+    for (const { title, lines } of quotes) {
+      const from = lines[0]!.at;
+      const to = from + lengths[Number(title.slice(1))]! - 1;
+      const hidden = linesOf({ from, to })
+        .filter((line) => !lines.some(({ at }) => at === line));
+      for (const { at, fold } of lines) {
+        assertEquals(fold !== "", hidden.includes(at + 1));
+      }
+    }
+  }));
+});
+
+Deno.test("quotes: a function without a name in the source is named by its type, or by its stack", () => {
+  const file = outlined(
+    "node.js",
+    'node.on("poll", () => {\n  a();\n});\nb();',
+  );
+  const shortNames = new Map([["a::b::run", "run"]]);
+  const files = { sourceAt: () => file, shortNames };
+  const titleAt = (line: number, name: string) =>
+    chooseQuotes([mark(line, { name })], [], files)[0]?.title;
+  assertEquals(titleAt(2, "x"), "the poll handler");
+  assertEquals(titleAt(4, "<module>"), "");
+  assertEquals(titleAt(4, "a::b::run"), "run");
+  assertEquals(titleAt(4, "main.func1.2"), "a closure of main");
+});
+
+Deno.test("a mark covers the lines from the start of its statement to the end of its block", () => {
+  const covered = (marked: SourceMark) =>
+    [1, 2, 3, 4, 5].filter((line) => markAt([marked], line));
+  assertEquals(covered(mark(3)), [3]);
+  assertEquals(covered(mark(3, { firstLine: 2, lastLine: 4 })), [2, 3, 4]);
 });

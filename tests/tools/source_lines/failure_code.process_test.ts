@@ -98,10 +98,43 @@ test("functions: if nodes never send, a function that could send is quoted", asy
     "def on_broadcast(request):",
     "def tidy():",
     "def on_topology(request):",
+    "def spread():",
     "def on_read(request):",
     "def select(values):",
     "def copy(values):",
+  ]);
+});
+
+test("functions: each is followed by its constants, and getters are left out", async () => {
+  const source = "WAIT = 1\nUNUSED = 2\n" +
+    GOSSIP.replace("sleep(1)", "sleep(WAIT)").replace("list(values)", "known");
+  const run = await observe(BROADCAST, neverTells, program(source).stackOf);
+  assertEquals(functionsOf(run), [
+    "def on_broadcast(request):",
+    "def tidy():",
+    "WAIT = 1",
+    "def on_topology(request):",
     "def spread():",
+    "def on_read(request):",
+    "def select(values):",
+  ]);
+});
+
+test("functions: a misspelt field needs only its handler, and a wrong value also what that calls", async () => {
+  const quotedFor = async (reply: object) =>
+    functionsOf(
+      await observe(
+        BROADCAST,
+        () => ({ type }) => type === "read" ? { ...reply } : {},
+        program(GOSSIP).stackOf,
+      ),
+    );
+  assertEquals(await quotedFor({ mesages: [] }), ["def on_read(request):"]);
+  assertEquals(await quotedFor({ type: "red_ok" }), ["def on_read(request):"]);
+  assertEquals(await quotedFor({ messages: "x" }), [
+    "def on_read(request):",
+    "def select(values):",
+    "def copy(values):",
   ]);
 });
 

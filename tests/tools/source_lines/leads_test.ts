@@ -22,10 +22,10 @@ async function leadsOf(args: string, program: FakeProgram): Promise<string> {
   return [...new Set(leads)].join(", ");
 }
 
-Deno.test("leads: if nodes never send, the write and the set-up come before the read, and unused senders last", async () => {
+Deno.test("leads: if nodes never send, the write, the set-up and unused senders come before the read", async () => {
   assertEquals(
     await leadsOf(BROADCAST, neverTells),
-    "handled broadcast, background, handled topology, handled init, handled read, sent broadcast_ok, sent read, sent read_ok, sent broadcast, could-send read",
+    "handled broadcast, background, handled topology, handled init, could-send read, handled read, sent broadcast_ok, sent read, sent read_ok, sent broadcast",
   );
 });
 

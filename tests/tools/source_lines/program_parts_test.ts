@@ -55,6 +55,53 @@ Deno.test("text: a plain function has a name, at most two statements, and no dec
   assertEquals(isPlain("a()"), false);
 });
 
+Deno.test("text: only a getter, a counter or a declaration is trivial", () => {
+  const isTrivial = (...body: string[]) => {
+    const text = textOf({
+      "a.go": ["func f() {", ...body].join("\n\t") + "\n}",
+    });
+    return text.isTrivial(text.functionAt({ file: "a.go", line: 1 })!);
+  };
+  assertEquals(
+    isTrivial("s.mu.RLock()", "defer s.mu.RUnlock()", "return s.peers"),
+    true,
+  );
+  assertEquals(isTrivial("requests++"), true);
+  assertEquals(isTrivial("s.next++", "return s.next"), false);
+  assertEquals(isTrivial("s.values = others"), false);
+  assertEquals(isTrivial("return s.next - 1"), false);
+  assertEquals(isTrivial("// TODO"), false);
+  const rust = textOf({
+    "a.rs": "fn f()\nwhere\n  T: A;\nfn g() {\n  h();\n}",
+  });
+  const parts = [1, 4].map((line) => rust.functionAt({ file: "a.rs", line })!);
+  assertEquals(parts.map((part) => rust.isTrivial(part)), [true, false]);
+});
+
+Deno.test("text: a function's constants are the top-level numbers that it names", () => {
+  const text = textOf({
+    "a.go": `const wait time.Duration = 5 * time.Second
+const (
+\tlimit  = 10
+\tunused = 3
+\tkey    = "sum"
+)
+func f() {
+\tg(wait, limit, key, size, RETRIES)
+}
+func g() {
+\tsize = 4
+}`,
+    "b.rs": "pub const RETRIES: u32 = 3;\nconst wait: u32 = 1;",
+  });
+  const part = text.functionAt({ file: "a.go", line: 8 })!;
+  assertEquals(spans(text.constantsOf(part)), [
+    "a.go:1-1",
+    "a.go:3-3",
+    "b.rs:1-1",
+  ]);
+});
+
 Deno.test("text: a line belongs to its outermost branch, which is cut out of its function", () => {
   const text = textOf({
     "a.py": `def handle():

@@ -138,8 +138,8 @@ export interface Output {
   isRow: boolean;
   /** The words before the verdict. */
   label?: string;
-  /** In a watch on a terminal: the number of rows that the verdict may take. */
-  rows?: number | undefined;
+  /** Whether the verdict is part of a watch's round. */
+  isWatched: boolean;
 }
 
 /** A task after the short search of a watch. */

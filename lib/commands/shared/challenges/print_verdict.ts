@@ -4,7 +4,7 @@
  * place of the stored run. Finding the source lines to quote takes a while.
  */
 import process from "node:process";
-import { rowsOf, type Style } from "../../../tools/report/story/style.ts";
+import type { Style } from "../../../tools/report/story/style.ts";
 import {
   type CommandResult,
   verdictOf,
@@ -20,12 +20,7 @@ import { linesAfterPass, nextStepLines } from "../suggestions/next_steps.ts";
 import { attempt } from "./attempt.ts";
 import type { ChallengeCommand, Output, Task, TaskResult } from "./command.ts";
 import { mayBeUnloadable } from "./substitute.ts";
-import { fullStoryRows, openingRows, shortStoryRows } from "./verdict_rows.ts";
-
-/** A result that is printed in place of the full verdict, and the screen rows that it may take. */
-export interface Abridged extends Pick<Output, "rows"> {
-  result: CommandResult;
-}
+import { closingRows, openingRows, storyRows } from "./verdict_rows.ts";
 
 /**
  * Prints the opening at once, and the rest when the source lines are found. The
@@ -33,27 +28,26 @@ export interface Abridged extends Pick<Output, "rows"> {
  *
  * @param abridge Returns a shorter result to print instead, or `undefined` to
  * print the verdict in full.
- * @param onResult Is called once, before any search for source lines.
+ * @param onResult Is called at the end, and also before a search for source lines.
  */
 export async function runWithVerdict<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   task: Task<Options>,
   output: Output,
-  abridge: (result: CommandResult) => Abridged | undefined,
+  abridge: (result: CommandResult) => CommandResult | undefined,
   onResult: (result: CommandResult) => void,
 ): Promise<TaskResult<Options>> {
   const { isRow, label } = output;
   const status = new StatusLine(task.logMs);
-  /** The first lines of the verdict, once they are on the screen. */
-  let opening: readonly string[] | undefined;
-  const report = once(onResult);
+  /** Whether the verdict has an opening. It is unknown until that is printed. */
+  let hasOpening: boolean | undefined;
   const result = await interruptibly((signal, listening) =>
     attempt(command, task, {
       signal,
       isRow,
       note: (line) => status.note(line),
       progress(text) {
-        const needsLabel = label && !opening;
+        const needsLabel = label && !hasOpening;
         status.show(needsLabel ? `${label}: ${text}` : text);
       },
       started() {},
@@ -64,82 +58,59 @@ export async function runWithVerdict<T extends Flags, Options>(
         // Ctrl-C must only skip the source lines, even if it comes right after the verdict.
         listening.resume();
         status.end();
-        opening = printOpening(verdict, output);
+        hasOpening = printOpening(verdict, output);
       },
       stored(verdict) {
         // Until the opening is printed, `attempt` may still withdraw the verdict.
-        if (opening) report(verdict);
+        if (hasOpening !== undefined) onResult(verdict);
       },
     })
   ).finally(() => status.end());
-  report(result);
-  if (opening) {
-    printRest(command, result, output, opening);
-  } else {
-    const shown = abridge(result) ?? { result };
-    printBothParts(command, shown, output);
-  }
+  onResult(result);
+  const shown = hasOpening === undefined ? abridge(result) ?? result : result;
+  hasOpening ??= printOpening(shown, output);
+  printRest(command, shown, output, hasOpening);
   return result;
 }
 
-/** Returns a function that ignores all calls after the first. */
-function once<T>(callback: (value: T) => void): (value: T) => void {
-  let isCalled = false;
-  return (value) => {
-    if (!isCalled) callback(value);
-    isCalled = true;
-  };
-}
-
-function printBothParts<T extends Flags, Options>(
-  command: ChallengeCommand<T, Options>,
-  { result, rows }: Abridged,
-  output: Output,
-): void {
-  const fitted = { ...output, rows: rows ?? output.rows };
-  const opening = printOpening(result, fitted);
-  printRest(command, result, fitted, opening);
-}
-
-/** Prints the opening, and returns its lines. JSON has no opening. */
-function printOpening(
-  result: CommandResult,
-  output: Output,
-): readonly string[] {
-  if (output.isJson) return [];
-  const lines = openingRows(verdictOf(result), output, terminalStyle(output));
+/** Prints the opening, and returns whether there is one. JSON has none. */
+function printOpening(result: CommandResult, output: Output): boolean {
+  if (output.isJson) return false;
+  const style = terminalStyle(output);
+  const lines = openingRows(verdictOf(result), output.label, style);
   print(lines);
-  return lines;
+  return lines.length > 0;
 }
 
 /**
- * Prints the JSON, or as much of the rest as fits in `output.rows`, or else all of
- * it. In each format, the error of a command that could not run goes to stderr.
+ * Prints the JSON, or else what follows the opening. In each format, the error of a
+ * command that could not run goes to stderr.
  */
 function printRest<T extends Flags, Options>(
-  { line, gyre, closingLines }: ChallengeCommand<T, Options>,
+  command: ChallengeCommand<T, Options>,
   result: CommandResult,
   output: Output,
-  opening: readonly string[],
+  hasOpening: boolean,
 ): void {
-  const { isJson, isVerbose, rows } = output;
+  const { line, gyre, closingLines } = command;
+  const { isJson, isVerbose, isWatched } = output;
   const style = terminalStyle(output);
-  const details = [
-    ...detailsLines(result),
-    ...nextStepLines(result, gyre, isVerbose),
-  ];
+  const details = detailsLines(result);
+  const nextSteps = nextStepLines(result, gyre, isVerbose);
   if (isJson) {
     const json = resultJson(result);
     if (json) console.log(stringifyExact(json));
-    for (const detail of details) console.error(detail);
-  } else if (rows !== undefined) {
-    const rowsLeft = rows - rowsOf(opening, style);
-    const story = shortStoryRows(result, rowsLeft, style);
-    const whole = [...story, ...linesAfterPass(result, gyre)];
-    print(rowsOf(whole, style) <= rowsLeft ? whole : story);
-  } else if (opening.length > 0) {
-    const closing = closingLines?.(result) ?? [];
-    print(fullStoryRows(result, [...details, ...closing], style));
+    for (const text of [...details, ...nextSteps]) console.error(text);
+  } else if (hasOpening) {
+    // A watch searches by itself, and its own last line says what failed.
+    const isBrief = isWatched && !isVerbose;
+    print([
+      ...storyRows(result, style),
+      ...details,
+      ...isBrief ? linesAfterPass(result, gyre) : nextSteps,
+      ...closingRows(verdictOf(result), style, { omitsLine: isBrief }),
+      ...closingLines?.(result) ?? [],
+    ]);
   }
   if (result.kind === "error") console.error(`${line.name}: ${result.error}`);
 }
@@ -151,7 +122,6 @@ function terminalStyle({ isVerbose }: Output): Style {
     isVerbose,
     paint: paintFor(stdout, env),
     columns: hasWidth ? stdout.columns : undefined,
-    rows: stdout.rows,
   };
 }
 

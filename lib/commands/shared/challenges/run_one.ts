@@ -9,7 +9,6 @@ import type { Arguments, Flags } from "../../../util/command_line.ts";
 import { withProgramFor } from "../picking/programs.ts";
 import { describeProgram } from "../picking/words.ts";
 import { recordResult, takeNewNotes } from "../round/round.ts";
-import { rowsForVerdict, VERDICT_ROWS } from "../round/screen.ts";
 import { save, savedFlags } from "../saved/requests.ts";
 import { singleRequest } from "./arguments.ts";
 import type {
@@ -21,7 +20,7 @@ import type {
 } from "./command.ts";
 import { commonValues } from "./common_values.ts";
 import { type Start, withFlags, withProgram } from "./edit_request.ts";
-import { type Abridged, runWithVerdict } from "./print_verdict.ts";
+import { runWithVerdict } from "./print_verdict.ts";
 import type { Selection } from "./selection.ts";
 
 /** Prepares and runs the selected challenge or workload. Returns the grade of the last run. */
@@ -44,27 +43,15 @@ export async function runOne<T extends Flags, Options>(
   return result.ending.grade;
 }
 
-/**
- * Chooses the format and the height of a result from the flags.
- *
- * @param tableRows The height of the table that follows, if one does.
- */
+/** Chooses the format of a result from the flags. */
 export function chooseOutput<T extends Flags, Options>(
   { round }: ChallengeCommand<T, Options>,
   parsed: Arguments<T>,
-  tableRows = 0,
 ): Output {
   const { json: isJson = false, verbose: isVerbose = false } = commonValues(
     parsed,
   );
-  // A round of a watch must fit on the screen.
-  const mustFit = round && !isVerbose;
-  return {
-    isJson,
-    isVerbose,
-    isRow: tableRows > 0,
-    rows: mustFit ? rowsForVerdict(tableRows) : undefined,
-  };
+  return { isJson, isVerbose, isRow: false, isWatched: round !== undefined };
 }
 
 /**
@@ -84,9 +71,8 @@ export async function runAndPrint<T extends Flags, Options>(
   const searched = await command.search?.(prepared, workshop, output);
   const task = searched?.task ?? prepared;
   const finding = searched?.finding;
-  const findingFillsScreen = finding !== undefined && output.rows !== undefined;
   const abridge = (result: CommandResult) =>
-    findingFillsScreen ? abridgeBelow(finding, result) : undefined;
+    finding && !output.isVerbose ? abridgeBelow(finding, result) : undefined;
   const report = (result: CommandResult) =>
     recordResult(command.round, "test", task.name ?? "", result);
   for (let runsLeft = task.count ?? 1;; runsLeft--) {
@@ -98,22 +84,20 @@ export async function runAndPrint<T extends Flags, Options>(
 }
 
 /**
- * Shortens a test's verdict to its first line, so that the finding of the search
- * stays on the screen. Only a failure of another kind is printed in full.
+ * Shortens a test's verdict, so that the finding of the search stays on the screen.
+ * Only a failure of another kind is printed in full. One of the same kind is left to
+ * the watch's last line.
  */
 function abridgeBelow(
   finding: CommandResult,
   result: CommandResult,
-): Abridged | undefined {
+): CommandResult | undefined {
   const { ending, summary } = result;
   const hasFailed = ending.grade !== "valid" && ending.grade !== "unknown";
   const isOtherKind = ending.failureKind !== finding.ending.failureKind;
   if (hasFailed && isOtherKind) return undefined;
-  const lines = verdictOf(result).lines.slice(0, 1);
-  return {
-    result: { kind: "plain", ending, summary, lines },
-    rows: VERDICT_ROWS,
-  };
+  const lines = hasFailed ? [] : verdictOf(result).lines.slice(0, 1);
+  return { kind: "plain", ending, summary, lines };
 }
 
 /** Completes the request with `gyre.json`, finds its program, and saves both if the user asks for that. */

@@ -11,6 +11,7 @@ import {
 import { textOf } from "../../../tools/languages/shared/folders.ts";
 import { onRunFolder } from "../../../tools/process/run_folder.ts";
 import type { CommandResult } from "../../../tools/report/terminal/command_result.ts";
+import { problemOf } from "../../../tools/report/terminal/result_text.ts";
 
 /** This variable tells a process to read a {@linkcode Round} from stdin, as a line of JSON. */
 export const ROUND_VARIABLE = "GYRE_WATCH_ROUND";
@@ -40,6 +41,8 @@ export interface StepResult {
   name: string;
   /** The ending is missing if the program could not be started. */
   ending: Ending | undefined;
+  /** The description of a failure, such as "n0 crashed". */
+  problem?: string | undefined;
 }
 
 /** An entry of a round's journal. */
@@ -74,12 +77,9 @@ export function recordResult(
   result: CommandResult,
 ): void {
   if (result.ending.grade === "interrupted") return;
-  record(round, {
-    kind: "result",
-    step,
-    name,
-    ending: endingOfProgram(result),
-  });
+  const ending = endingOfProgram(result);
+  const problem = isFinding(ending) ? problemOf(result) : undefined;
+  record(round, { kind: "result", step, name, ending, problem });
 }
 
 /** Returns the ending that the program has earned. An error of Gyre or of the system is not the program's failure. */

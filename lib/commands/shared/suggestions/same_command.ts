@@ -23,17 +23,13 @@ export function withSeed(
   return withArguments(args, added);
 }
 
-/** Tells the user which flags repeat a run. Only a run in virtual time has a date. */
+/** Tells the user how to repeat a run soon. That needs no date, because the default changes only once a month. */
 export function describeRepeat(
-  { seed, date, pace, named }: Pick<
-    TestOptions,
-    "seed" | "date" | "pace" | "named"
-  >,
+  { seed, named }: Pick<TestOptions, "seed" | "named">,
 ): string {
-  const flags = withSeed([], { seed, date: pace ? date : undefined });
   // At the end of such a command line, the flags would go to the program.
   const place = named?.args.length ? ", before any --" : "";
-  return `add ${flags.join(" ")}${place}`;
+  return `add --seed ${seed}${place}`;
 }
 
 /** Returns the arguments with some flags changed. Those after `--` stay as they are. */

@@ -33,7 +33,6 @@ import { createPreparer } from "./prepare_rows.ts";
 import { printTable } from "./print_table.ts";
 import { type EndedRow, hasEnded, type Row } from "./row.ts";
 import { createJsonPrinter } from "./row_json.ts";
-import { mergeEmptyRows } from "./row_labels.ts";
 import { RowThreads } from "./row_threads.ts";
 import { runRows } from "./run_rows.ts";
 import { createView, type TableView } from "./table_view.ts";
@@ -41,9 +40,6 @@ import { dropUnsolved } from "./unsolved.ts";
 
 const STOPPING =
   "Stopping the nodes, and storing their runs. Press Ctrl-C again to skip that.";
-
-/** The lines on the screen around a table: blank lines, the totals, and two notes. */
-const FRAME_LINES = 6;
 
 /** Runs and prints a table. Returns the worst grade among the rows that count. */
 export async function runTable<T extends Flags, Options>(
@@ -93,8 +89,7 @@ class TableRun<T extends Flags, Options> {
     this.#selection = selection;
     this.#workshop = workshop;
     this.#rows = rows;
-    const height = mergeEmptyRows(rows).length + FRAME_LINES;
-    this.#output = chooseOutput(command, selection.parsed, height);
+    this.#output = { ...chooseOutput(command, selection.parsed), isRow: true };
   }
 
   /**

@@ -22,20 +22,31 @@ const NO_PASS_WORDS = {
   "without a verdict": "unknown",
 } as const satisfies Record<string, Grade>;
 
-/** Returns a line such as "Short search: passed. Test: failed." For a table, it has counts. */
+/**
+ * Returns a line such as "Short search: passed. Test: failed. n0 crashed." For a table,
+ * it has counts, and names the first row that failed.
+ */
 export function lastLine(results: readonly StepResult[], paint: Paint): string {
   const isTable = new Set(results.map(({ name }) => name)).size > 1;
-  const describe = (step: StepResult["step"]) => {
-    const ofStep = results.filter((result) => result.step === step);
-    const parts = listParts(latestByName(ofStep), isTable);
-    return parts.map(([text, shade]) => paint(text, shade)).join(", ");
-  };
-  return `Short search: ${describe("search")}. Test: ${describe("test")}.`;
+  const searches = latestByName(results, "search");
+  const tests = latestByName(results, "test");
+  const describe = (ofStep: readonly StepResult[]) =>
+    listParts(ofStep, isTable).map(([text, shade]) => paint(text, shade))
+      .join(", ");
+  const line = `Short search: ${describe(searches)}. Test: ${describe(tests)}.`;
+  const failure = [...searches, ...tests].find(({ problem }) => problem);
+  if (failure === undefined) return line;
+  const row = isTable ? `${failure.name}: ` : "";
+  return `${line} ${paint(`${row}${failure.problem}`, "invalid")}`;
 }
 
-/** Keeps the last result of each name, because a round may record a row several times. */
-function latestByName(results: readonly StepResult[]): StepResult[] {
-  const byName = new Map(results.map((result) => [result.name, result]));
+/** Keeps a step's last result of each name, because a round may record a row several times. */
+function latestByName(
+  results: readonly StepResult[],
+  step: StepResult["step"],
+): StepResult[] {
+  const ofStep = results.filter((result) => result.step === step);
+  const byName = new Map(ofStep.map((result) => [result.name, result]));
   return [...byName.values()];
 }
 

@@ -13,17 +13,13 @@ import type {
   Task,
   Workshop,
 } from "../../shared/challenges/command.ts";
-import {
-  type Abridged,
-  runWithVerdict,
-} from "../../shared/challenges/print_verdict.ts";
+import { runWithVerdict } from "../../shared/challenges/print_verdict.ts";
 import {
   endingOfProgram,
   isFinding,
   record,
   recordResult,
 } from "../../shared/round/round.ts";
-import { VERDICT_ROWS } from "../../shared/round/screen.ts";
 import { changeFlags } from "../../shared/suggestions/same_command.ts";
 import {
   type SimCommand,
@@ -72,10 +68,10 @@ function runSearch(
   { name = "", options: { round } }: Task<GradedTest>,
   output: Output,
 ): Promise<CommandResult> {
-  const abridge = (result: CommandResult): Abridged | undefined =>
+  const abridge = (result: CommandResult) =>
     isFinding(endingOfProgram(result))
       ? undefined
-      : { result: shortenResult(result, output.isRow) };
+      : shortenResult(result, output.isRow);
   const report = (result: CommandResult) => {
     const path = runOf(result)?.stored?.directory;
     record(round, { kind: "stored", name: `search of ${name}`, path });
@@ -85,7 +81,6 @@ function runSearch(
     ...output,
     // Like a row, the search names its own folder, because the test replaces store/latest.
     isRow: true,
-    rows: output.rows ? output.rows - VERDICT_ROWS : undefined,
     label: `Short search of ${name}`,
   };
   return runWithVerdict(command, search, searchOutput, abridge, report);

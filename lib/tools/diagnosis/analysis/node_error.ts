@@ -63,6 +63,11 @@ export function findDeadThread(result: TestResult): ThreadError | undefined {
   return keepsCallbacksAfter(threadError, result) ? threadError : undefined;
 }
 
+/** Returns the crash or the dead thread with which a verdict begins. */
+export function findLeadingError(result: TestResult): ThreadError | undefined {
+  return findCrash(result) ?? findDeadThread(result);
+}
+
 /** Whether the first problem is that a node kept callbacks after its error, as it does if its reaper has died. */
 function keepsCallbacksAfter(
   { node, atMs }: ThreadError,

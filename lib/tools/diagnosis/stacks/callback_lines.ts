@@ -9,7 +9,6 @@ import type { StackRule } from "./rule.ts";
 const AT_METHOD: Remark = {
   kind: "callback-call",
   label: "Should call the callback",
-  looksAhead: true,
 };
 const AT_CALL: Remark = { kind: "callback-call", label: "Called the callback" };
 

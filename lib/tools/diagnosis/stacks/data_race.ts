@@ -6,6 +6,8 @@
 import type { Blame } from "../../../testing/explain/pointers.ts";
 import { alignColumns } from "../../../util/columns.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
+import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
+import { plural } from "../../../util/plural.ts";
 import type { HeldLock } from "../../languages/runtime.ts";
 import { all } from "../../languages/runtimes.ts";
 import type { Place } from "../../languages/shared/place.ts";
@@ -15,27 +17,14 @@ import { findExit } from "../analysis/node_error.ts";
 import { listProblems } from "../analysis/problems.ts";
 import type { Case } from "../case.ts";
 import type { SourceMark } from "../story/story.ts";
-import { hint, type Note } from "../words/note.ts";
+import { hint, type Note, onlyIn } from "../words/note.ts";
 import { raceFixText } from "../words/race_fix.ts";
 import { fileAndLine, shortName } from "../words/place_words.ts";
 import { MAX_PLACES, stackMarks, unblamed } from "./places.ts";
 import type { StackedRun, StackRule } from "./rule.ts";
 
-/** The largest number of races that are marked in the source beside another failure. */
-const MAX_SEPARATE_RACES = 1;
-
 const CAUSE =
   "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them. Maelstrom doesn't check for data races, so its test may pass.";
-/**
- * The note for a verdict that describes a repeat, in which no race was
- * detected.
- */
-const IN_FIRST_RUN: Note = {
-  label: "Also",
-  kind: "data-race",
-  text: "the first run had a data race, which may be a separate bug.",
-  only: "terminal",
-};
 
 /**
  * A data race is the cause if it is the run's first problem. Beside another
@@ -43,7 +32,7 @@ const IN_FIRST_RUN: Note = {
  */
 export const DATA_RACE: StackRule = {
   notes: raceNotes,
-  mistakes: (result) => hint("data-race", raceLines(result, "")),
+  mistakes: raceHints,
   places: ({ result }) => raceMarks(result),
   caveats: raceCaveats,
   hasLines: ({ problem }) => problem.kind === "data-race",
@@ -52,21 +41,56 @@ export const DATA_RACE: StackRule = {
     hasCrashedOfRace(result),
 };
 
+/** Describes the first race of a valid run, and counts the others. */
+function raceHints({ races = [] }: TestResult): Note[] {
+  const example = raceLines({ races: races.slice(0, 1) }, "");
+  const others = races.slice(1);
+  if (others.length === 0) return hint("data-race", example);
+  return hint("data-race", [...example, countFurther(others)])
+    .map((note) => ({ ...note, list: raceLines({ races: others }) }));
+}
+
 function raceNotes({ result: { races = [] }, problem }: Case): Note[] {
-  const [firstRace] = races;
-  if (firstRace === undefined) return [];
-  const fix = `${raceFixText(firstRace)}.`;
-  if (problem.kind !== "data-race") {
-    const race = raceText(firstRace);
-    const text = `${race}, which may be a separate bug. Fix: ${fix}`;
-    const evidence = describeUnmarked(races, MAX_SEPARATE_RACES);
-    return [{ kind: "data-race", label: "Also", text, evidence }];
-  }
-  const evidence = describeUnmarked(races, MAX_PLACES);
-  return [
+  if (!isNonEmpty(races)) return [];
+  if (problem.kind !== "data-race") return [separateRacesNote(races)];
+  const marked = races.slice(0, MAX_PLACES);
+  const others = races.slice(MAX_PLACES);
+  const evidence = raceLines({ races: marked.filter(lacksLine) });
+  const notes: Note[] = [
     { kind: "data-race", label: "Cause", text: CAUSE, evidence },
-    { kind: "lock-both", label: "Fix", text: fix },
+    { kind: "lock-both", label: "Fix", text: `${raceFixText(races[0])}.` },
   ];
+  if (others.length === 0) return notes;
+  const list = raceLines({ races: others });
+  return [...notes, { kind: "data-race", text: countFurther(others), list }];
+}
+
+function countFurther(races: readonly Race[]): string {
+  return `Gyre found ${plural(races.length, "more data race")}.`;
+}
+
+/** Counts the races that are not the failure, and gives one example. */
+export function separateRacesNote(races: Readonly<NonEmpty<Race>>): Note {
+  const [first] = races;
+  const example = raceText(first) + seedText(first);
+  const fix = `Fix: ${raceFixText(first)}.`;
+  // The sentence can't name an access whose line is unknown.
+  const evidence = lacksLine(first) ? raceLines({ races: [first] }) : [];
+  const note = { kind: "data-race", label: "Also", evidence } as const;
+  if (races.length === 1) {
+    return { ...note, text: `${example}, which may be a separate bug. ${fix}` };
+  }
+  const text =
+    `${example}. ${fix} Gyre found ${races.length} data races, which may be separate bugs.`;
+  return { ...note, text, list: raceLines({ races }) };
+}
+
+function lacksLine({ accesses }: Race): boolean {
+  return accesses.some(({ frame }) => !frame?.line);
+}
+
+function seedText({ seed }: Race): string {
+  return seed === undefined ? "" : `, in seed ${seed}`;
 }
 
 function raceMarks(result: TestResult): SourceMark[] {
@@ -78,9 +102,7 @@ function raceMarks(result: TestResult): SourceMark[] {
     );
   // A data race beside another failure may have nothing to do with it.
   const isMainProblem = problem === undefined || problem.kind === "data-race";
-  return isMainProblem
-    ? markFirst(MAX_PLACES)
-    : unblamed(markFirst(MAX_SEPARATE_RACES));
+  return isMainProblem ? markFirst(MAX_PLACES) : unblamed(markFirst(1));
 }
 
 /** Mentions the races that only the first run has shown, or else says how to get the lines of a race. */
@@ -90,8 +112,10 @@ function raceCaveats(
   // If the verdict describes a repeat, `races` is empty. A valid first run has
   // already shown its races as a hint.
   const isUnshown = firstRun.outcome !== "valid" && races.length === 0;
-  const evidence = isUnshown ? raceLines(firstRun) : [];
-  if (evidence.length > 0) return [{ ...IN_FIRST_RUN, evidence }];
+  const { races: firstRaces = [] } = firstRun;
+  if (isUnshown && isNonEmpty(firstRaces)) {
+    return onlyIn("terminal", [separateRacesNote(firstRaces)]);
+  }
   const step = findStepForLines(races);
   if (!step) return [];
   const text = `For the files and lines of a data race, ${step}.`;
@@ -107,20 +131,6 @@ function hasCrashedOfRace(result: TestResult): boolean {
   if (exit === undefined) return false;
   const raceDetectors = all("races");
   return raceDetectors.some(({ crash }) => crash?.test(exit.text));
-}
-
-/**
- * Describes the races that aren't fully marked in the source: those with an
- * access whose source line is unknown, and all after the first `markedCount`.
- */
-function describeUnmarked(
-  races: readonly Race[],
-  markedCount: number,
-): string[] {
-  const unmarked = races.filter((race, i) =>
-    i >= markedCount || race.accesses.some(({ frame }) => !frame?.line)
-  );
-  return raceLines({ races: unmarked });
 }
 
 /**
@@ -179,9 +189,8 @@ export function raceLines(
   const logged = races.filter(({ seed }) => seed === undefined);
   const lines: string[] = [];
   for (const race of races) {
-    const seed = race.seed === undefined ? "" : `, in seed ${race.seed}`;
     lines.push(
-      `Two accesses in ${race.node} are a data race${seed}:`,
+      `Two accesses in ${race.node} are a data race${seedText(race)}:`,
       ...alignColumns(race.accesses.map(accessRow), { indent }),
     );
     if (race === logged.at(-1)) lines.push(indent + pointToLogs(logged));

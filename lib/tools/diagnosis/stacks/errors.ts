@@ -26,6 +26,9 @@ import type { StackedRun, StackRule } from "./rule.ts";
 /** An error without its time. The times of a repeat don't apply to the original run. */
 type UntimedError = Omit<ThreadError, "atMs">;
 
+/** An error shows each call of the user's code, up to this many different ones. */
+const MAX_ERROR_CALLS = 30;
+
 /** A node's process has ended. */
 export const CRASH: StackRule = {
   periods(result) {
@@ -81,7 +84,7 @@ export const LOGGED_ERROR: StackRule = {
     return stackMarks(error.stack, {
       kind: "logged-error",
       label: `${error.node} logged an error from here`,
-    });
+    }, MAX_ERROR_CALLS);
   },
 };
 
@@ -123,7 +126,7 @@ function errorPeriods(error: ThreadError | undefined, verb: string): Period[] {
 export function crashMarks(crash: UntimedError | undefined): SourceMark[] {
   if (!crash?.stack) return [];
   const label = `${crash.node} crashed here`;
-  return stackMarks(crash.stack, { kind: "crash", label });
+  return stackMarks(crash.stack, { kind: "crash", label }, MAX_ERROR_CALLS);
 }
 
 /** Marks the stack of an uncaught error, unless it is the error of a crash. */
@@ -136,7 +139,7 @@ export function errorMarks(
     kind: "thread-error",
     label: `${error.node} had an uncaught error here`,
     text: shortened(error.text),
-  });
+  }, MAX_ERROR_CALLS);
 }
 
 /**

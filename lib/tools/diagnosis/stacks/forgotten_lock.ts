@@ -22,7 +22,6 @@ export const FORGOTTEN_LOCK: StackRule = {
         label: "Locked here",
         text: `${node} never released this lock`,
         brief: "Took a lock that was never released",
-        looksAhead: true,
       })
     ),
   caveats({ result, stacks, lines }) {

@@ -45,7 +45,6 @@ export const NESTED_LOCK: StackRule = {
     return stackMarks([nested.takenAt], {
       kind: "nested-lock",
       label: "Took the same lock",
-      looksAhead: true,
     });
   },
 };

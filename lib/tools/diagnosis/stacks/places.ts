@@ -4,7 +4,7 @@ import type { Place } from "../../languages/shared/place.ts";
 import type { SourceMark } from "../story/story.ts";
 import { fileAndLine } from "../words/place_words.ts";
 
-/** The largest number of calls of a stack that are shown. */
+/** The largest number of calls that are shown of a stack, unless it is an error's. */
 export const MAX_CALLS = 3;
 /** The largest number of places at which threads wait or run, and of data races. */
 export const MAX_PLACES = 4;
@@ -13,12 +13,16 @@ export const MAX_PLACES = 4;
 export type Remark = Omit<SourceMark, keyof Place | "tone">;
 
 /** Marks the innermost call of a stack, and its callers. */
-export function stackMarks(stack: Stack, remark: Remark): SourceMark[] {
+export function stackMarks(
+  stack: Stack,
+  remark: Remark,
+  maxCalls: number = MAX_CALLS,
+): SourceMark[] {
   // A recursive call appears only once.
   const distinct = new Map(
     stack.map((place) => [`${place.file}:${place.line ?? place.name}`, place]),
   );
-  const calls = [...distinct.values()].slice(0, MAX_CALLS);
+  const calls = [...distinct.values()].slice(0, maxCalls);
   return calls.map((place, i) => {
     const callee = calls[i - 1];
     return callee

@@ -58,12 +58,7 @@ export const REPEAT_LINES: StackRule = {
 
 function itemMarks({ stack, isMinor, ...remark }: Item): SourceMark[] {
   const marks = repeatMarks(stack, remark)
-    .map((mark) => ({
-      ...mark,
-      // A handler's place is its first line, so show the code that follows.
-      looksAhead: mark.isHandler,
-      isInTimeline: remark.isInTimeline,
-    }));
+    .map((mark) => ({ ...mark, isInTimeline: remark.isInTimeline }));
   return isMinor ? unblamed(marks) : marks;
 }
 

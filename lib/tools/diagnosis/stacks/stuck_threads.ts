@@ -90,7 +90,6 @@ function waitMarks({ node, unit, waits, threads }: Stacks): SourceMark[] {
       kind: "waits",
       label: "Waits here",
       text: `${plural(group.length, unit)} of ${node}, in ${call}`,
-      looksAhead: isLock,
     });
   });
 }

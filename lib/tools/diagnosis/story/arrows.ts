@@ -6,7 +6,6 @@
 import { ALL_RULES } from "../../../testing/explain/causes/programs.ts";
 import { isReply } from "../../../testing/explain/messages/linker.ts";
 import {
-  bySendOrder,
   isClient,
   isLost,
   isStore,
@@ -25,7 +24,6 @@ import { lookUpSenderStack, type Senders } from "../analysis/source_lines.ts";
 import type { Examination } from "../examine.ts";
 import { listSuspectInputs } from "../last_messages.ts";
 import { messageAt } from "../message_at.ts";
-import { clientExchange } from "../selection.ts";
 import { repeatMarks } from "../stacks/places.ts";
 import { findWritten } from "../trail/copies.ts";
 import { describeFate } from "../words/event_words.ts";
@@ -61,8 +59,6 @@ interface Scene {
   focus: Focus;
   /** The focus for the wrong reply, which must keep the values that prove it wrong. */
   wrongReplyFocus: Focus;
-  /** The numbers of the failed request, its reply, the call that it waited for, and a message that breaks Raft. */
-  essential: readonly number[];
   /** The inputs that a node may have been handling when it crashed. */
   suspectInputs: readonly TracedMessage[];
   /** The short form of a write's copies. Their other fields, such as a whole log, would bury the value. */
@@ -82,25 +78,11 @@ export function createArrows(
 }
 
 function createScene(run: Examination, senders: Senders | undefined): Scene {
-  const { table, marks, problems: { contrast }, involved, cause } = run;
+  const { table, marks, problems: { contrast }, cause } = run;
   const messages = marks.map(({ m }) => messageAt(table, m));
   const wrongOperation = findWrongOperation(run);
   const focus = focusOn(run);
   const wrongReplyFocus = { ...focus, values: contrast?.proof ?? focus.values };
-  const request = findFailedRequest(
-    wrongOperation ?? involved[0]?.index,
-    messages,
-    table,
-  );
-  const awaitedCall = marks.find(({ role }) => role === "last");
-  const essential = [
-    request?.m,
-    request?.reply,
-    awaitedCall?.m,
-    ...marks.filter(({ role }) => role === "breach").map(({ m }) => m),
-    ...listProof(run),
-  ]
-    .filter((m) => m !== undefined);
   return {
     table,
     messages,
@@ -108,7 +90,6 @@ function createScene(run: Examination, senders: Senders | undefined): Scene {
     wrongOperation,
     focus,
     wrongReplyFocus,
-    essential,
     suspectInputs: listSuspectInputs(run.result, table),
     raftEvidence: cause && ALL_RULES[cause.kind].breaksRaft
       ? cause.messages
@@ -117,14 +98,6 @@ function createScene(run: Examination, senders: Senders | undefined): Scene {
       formatValue(findWritten(run)?.value, MAX_WORD_LENGTH)
     }`,
   };
-}
-
-/** Returns the numbers of the requests and replies that a headline names as its proof. */
-function listProof({ problem, operations, table }: Examination): number[] {
-  if (problem.proof === undefined) return [];
-  return operations.slice(0, 2).flatMap((entry) =>
-    clientExchange(entry, table)
-  );
 }
 
 /** Returns the index of the one operation whose reply is to blame. */
@@ -147,7 +120,6 @@ function toArrow(mark: Mark, scene: Scene): Arrow {
     ? scene.wrongReplyFocus
     : scene.focus;
   const stack = senders ? lookUpSenderStack(m, senders) : [];
-  const precedesCrash = scene.suspectInputs.includes(message);
   return {
     m,
     reply,
@@ -167,8 +139,7 @@ function toArrow(mark: Mark, scene: Scene): Arrow {
     isFromService: table.roleOf(src) === "service",
     operation,
     isFinal: table.operationOf(message)?.final ?? false,
-    isEssential: scene.essential.includes(m) || precedesCrash,
-    precedesCrash,
+    precedesCrash: scene.suspectInputs.includes(message),
     labels: labelsWithCount(mark),
     isBlamed: labels.some((label) => isBlaming(label, { isOfWrongOperation })),
     senders: repeatMarks(stack, { kind: "sent", label: "Sent here" }),
@@ -193,25 +164,6 @@ function labelsWithCount({ labels, alike = [] }: Mark): readonly Label[] {
   if (alike.length === 0) return labels;
   const text = `and ${alike.length} more like it`;
   return [...labels, { kind: "similar", text }];
-}
-
-/**
- * Returns the marked request of the failed operation. After a crash or wrong
- * output there is no such operation, so it returns the first unanswered
- * request.
- */
-function findFailedRequest(
-  operation: number | undefined,
-  marked: readonly TracedMessage[],
-  table: MessageTable,
-): TracedMessage | undefined {
-  const requests = marked.filter(({ src }) => isClient(src)).sort(bySendOrder);
-  if (operation === undefined) {
-    return requests.find(({ reply }) => reply === undefined);
-  }
-  return requests.find((request) =>
-    table.operationOf(request)?.index === operation
-  );
 }
 
 /**

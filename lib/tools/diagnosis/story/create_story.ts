@@ -79,6 +79,9 @@ export function createStory(
     isComplete: search ? search.title === undefined : isValid,
     run: differingRepeat ? "repeat" : "first",
     aboutRepeat: describeRepeat(first, repeat, options),
+    repeatHeadline: run.problems.headline === first.problems.headline
+      ? undefined
+      : createHeadline(run, ended),
     problems: run.problems,
     notes: [...run.notes, ...repeatErrorNotes(stacked)],
     size: sizeText(options.nodeIds.length, requests, causedFaults.length),
@@ -153,10 +156,8 @@ function describeRepeat(
   if (!repeat?.other) return [];
   const { headline } = repeat.other.problems;
   const time = repeat.lines.isRealTime ? "real" : "virtual";
-  const wasInVirtualTime = Boolean(options.pace);
-  const start = wasInVirtualTime
-    ? "The rest describes a repeat that differed, but failed in the same way"
-    : `The rest describes a repeat in ${time} time, which failed in the same way`;
+  const start =
+    `The rest describes a second run in ${time} time, which failed in the same way`;
   return headline === first.problems.headline
     ? [`${start}.`]
     : [`${start}:`, `${capitalized(headline, options.nodeIds)}.`];

@@ -53,8 +53,23 @@ export function selectPeriods(
 function faultPeriods(result: TestResult, messages: Messages): Period[] {
   const lanes = listParticipants(messages);
   const faults = selectFaults(plainFaults(result.causedFaults), messages)
-    .flatMap((fault) => faultPeriod(fault, lanes) ?? []);
+    .flatMap((fault) => {
+      const period = faultPeriod(fault, lanes);
+      if (period === undefined) return [];
+      return isIdlePause(fault, messages)
+        ? { ...period, isOptional: true }
+        : period;
+    });
   return limitFaults(faults);
+}
+
+/** Whether a fault is a pause that has held up none of the shown messages. */
+function isIdlePause(fault: Fault, messages: Messages): boolean {
+  if (fault.kind !== "pause") return false;
+  const { node, at, until } = fault;
+  return !messages.some(({ dest, sentMs, arrivedMs = sentMs }) =>
+    dest === node && at <= arrivedMs && sentMs <= until
+  );
 }
 
 /**
@@ -98,7 +113,7 @@ function limitFaults(faults: Period[]): Period[] {
   const text = `from here on, ${omitted} not drawn`;
   const { fromMs } = firstOmitted;
   const remark: Period = { kind: "fault", fromMs, text, isMoment: true };
-  return [...faults.slice(0, MAX_FAULTS), remark];
+  return [...faults.slice(0, MAX_FAULTS), { ...remark, isOptional: true }];
 }
 
 /**
@@ -160,6 +175,7 @@ function faultPeriod(
   const end = until < Infinity ? { atMs: until, text: endText } : undefined;
   const period = { kind: "fault", fromMs, end, node } as const;
   if (kind === "crash") return { ...period, text: `Gyre kills ${node}` };
+  if (kind === "pause") return { ...period, text: `Gyre pauses ${node}` };
   if (kind !== "partition") return { ...period, text: faultText(fault) };
   const drops = keepShownLinks(fault.drops ?? {}, lanes);
   if (Object.keys(drops).length === 0) return undefined;

@@ -30,6 +30,8 @@ export interface Story {
   run: "first" | "repeat";
   /** The sentences that introduce the repeat, if the story describes it. */
   aboutRepeat: readonly string[];
+  /** The repeat's headline, if the story describes the repeat, and its headline differs. */
+  repeatHeadline?: Headline | undefined;
   problems: ProblemWords;
   notes: readonly Note[];
   /** The numbers of nodes, requests and faults in the first run. */
@@ -105,11 +107,6 @@ export interface Arrow {
   /** Whether the message is the request or the reply of a final operation. */
   isFinal: boolean;
   /**
-   * Whether the message is the failed request, its reply, the call for which
-   * the request waited, or a crash's last input. Earlier versions of Gyre did not store this field.
-   */
-  isEssential?: boolean;
-  /**
    * Whether its receiver may have been handling the message when it crashed. A
    * timeline then shows the arrival. Earlier versions did not store this field.
    */
@@ -129,6 +126,8 @@ export interface Period {
   /** The period's end. It is missing if the period never ended, or is only a moment. */
   end?: { atMs: number; text: string } | undefined;
   isMoment?: true;
+  /** Whether the terminal shows the period only with `--verbose`. */
+  isOptional?: boolean;
   /** The affected node. A fault of the network has none. */
   node?: string | undefined;
   /** By receiver: the senders whose messages a partition drops. */
@@ -147,11 +146,6 @@ export interface Aside {
 export interface SourceMark extends Place {
   kind: PlaceKind;
   lastLine?: number;
-  /**
-   * Whether the following lines matter more than the preceding lines, as they
-   * do where a lock is taken.
-   */
-  looksAhead?: boolean | undefined;
   tone: "blamed" | "related" | "unused";
   /** The event at that line, such as "Sent here". */
   label: string;

@@ -30,6 +30,8 @@ export interface Note {
    * Whether the note is shown only with `--verbose`, because it rarely helps.
    */
   isOptional?: boolean;
+  /** The full list of what the note counts. Only `--verbose` shows it. */
+  list?: readonly string[];
   /** The commands that can check what the note leaves open. They are printed below the verdict. */
   suggests?: readonly CommandName[];
 }
@@ -98,6 +100,33 @@ export function noteText(note: Note, sameErrorAs?: string): string {
     ? `${intro}: the same as in ${sameErrorAs}`
     : note.text;
   return label ? `${label}: ${text}` : text;
+}
+
+/** Adds the lists of notes for `--verbose`, or else leaves out the optional notes. */
+export function atVerbosity<T extends Statement>(
+  statements: readonly T[],
+  isVerbose: boolean,
+): (T | Note)[] {
+  return statements.flatMap((statement): (T | Note)[] => {
+    if (typeof statement === "string") return [statement];
+    const note: Note = statement;
+    if (isVerbose) return [withList(note)];
+    if (note.isOptional) return [];
+    return [note.list ? pointToList(note) : note];
+  });
+}
+
+/** Turns a note's list into evidence. */
+export function withList({ list, ...note }: Note): Note {
+  return list ? { ...note, evidence: [...note.evidence ?? [], ...list] } : note;
+}
+
+function pointToList(note: Note): Note {
+  const { text, rows = [] } = note;
+  const pointer = "--verbose lists them.";
+  return rows.length > 0
+    ? { ...note, rows: rows.with(-1, `${rows.at(-1)} ${pointer}`) }
+    : { ...note, text: `${text} ${pointer}` };
 }
 
 /** Lays statements out for the terminal. A fix is indented below its cause. */

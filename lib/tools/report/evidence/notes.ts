@@ -3,18 +3,16 @@
  * the sections of the verdict.
  */
 import type { Story } from "../../diagnosis/story/story.ts";
-import type { Note } from "../../diagnosis/words/note.ts";
+import { atVerbosity, type Note } from "../../diagnosis/words/note.ts";
 
 /** The notes of each section. */
 export interface ChosenNotes {
-  /** The proven causes, or else the observations. */
-  cause: Note[];
   /** The notes without a label. */
   facts: Note[];
   /** The uncaught errors that appeared only when Gyre repeated the run. */
   uncaught: Note[];
-  /** The fixes, the hints, and the notes on separate bugs. */
-  advice: Note[];
+  /** The proven causes, or else the observations, and then the fixes, the hints and the separate bugs. */
+  conclusion: Note[];
 }
 
 /**
@@ -27,22 +25,21 @@ export function chooseNotes(
 ): ChosenNotes {
   const uncaught = story.notes.filter(({ kind }) => kind === "repeat-error");
   // The opening lines of such a story have already printed the other notes.
-  if (story.isComplete) return { cause: [], facts: [], uncaught, advice: [] };
+  if (story.isComplete) return { facts: [], uncaught, conclusion: [] };
 
-  const notes = story.notes.filter((note) =>
-    (isVerbose || !note.isOptional) && !uncaught.includes(note)
-  );
+  const others = story.notes.filter((note) => !uncaught.includes(note));
+  const notes = atVerbosity(others, isVerbose);
   const labelled = (...labels: Note["label"][]) =>
     notes.filter(({ label }) => labels.includes(label));
   const hasCause = labelled("Cause").some(hasContent);
   // Beside a proven cause, an observation ("Seen") is only a side note. It goes
   // with the fixes, in the original order, so that it stays before its own fix.
   const fixes = hasCause ? labelled("Fix", "Seen") : labelled("Fix");
+  const causes = labelled(hasCause ? "Cause" : "Seen");
   return {
-    cause: labelled(hasCause ? "Cause" : "Seen"),
     facts: labelled(undefined),
     uncaught,
-    advice: [...fixes, ...labelled("Hint"), ...labelled("Also")],
+    conclusion: [...causes, ...fixes, ...labelled("Hint"), ...labelled("Also")],
   };
 }
 

@@ -20,10 +20,6 @@ import {
 import { NO_SOURCE } from "../text/no_source.ts";
 import { loadFormatter } from "./load_formatter.ts";
 
-/** The number of characters in a row, on a laptop. */
-const COLUMNS = 78;
-/** The rows that a file's name and the frame take. Each mark's remark takes one more. */
-const FRAME_ROWS = 2;
 /** Captures the indentation of a coloured line, which may follow some tags. */
 const INDENTATION = /^(?:<[^>]*>)*([ \t]*)/;
 
@@ -44,17 +40,13 @@ export class ExcerptRenderer {
    * Renders marks in the order of their importance. The marks of one function
    * share an excerpt.
    *
-   * @param room The number of rows that fit on the screen.
    * @param functions The functions to quote besides those around the marks.
    */
   async render(
     marks: readonly SourceMark[],
-    room: number,
     functions: readonly Block[] = [],
   ): Promise<Html> {
-    const { shown } = chooseQuotes(marks, functions, {
-      room,
-      rowsOf: estimateRows,
+    const quotes = chooseQuotes(marks, functions, {
       shortNames: this.#sources.shortNames,
       sourceAt: (place) => {
         const source = findSource(this.#sources, place);
@@ -63,7 +55,7 @@ export class ExcerptRenderer {
     });
     const nameOf = placeNamer([...marks, ...functions]);
     const figures: Html[] = [];
-    for (const quote of shown) {
+    for (const quote of quotes) {
       const caption = captionHtml(nameOf(quote.place), quote);
       const body = await this.#bodyHtml(quote);
       figures.push(markup`<figure class="excerpt">${caption}${body}</figure>`);
@@ -82,13 +74,6 @@ export class ExcerptRenderer {
       linesHtml(quote, await this.#colourLines(source)),
     ];
   }
-}
-
-function estimateRows({ marks, lines }: Quote): number {
-  // A long line wraps, and an empty line still takes a row.
-  const rowsOf = (text: string) => Math.ceil((text.length + 1) / COLUMNS);
-  const codeRows = lines.reduce((sum, { text }) => sum + rowsOf(text), 0);
-  return FRAME_ROWS + marks.length + codeRows;
 }
 
 /** Colours a whole file, because a comment or a string may begin before an excerpt. */

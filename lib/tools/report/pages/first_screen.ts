@@ -15,20 +15,13 @@ import type { Invocation } from "../invocation.ts";
 import { LOGO, page } from "./page.ts";
 import { createHider } from "./secrets.ts";
 
-/** A screen of 1366 × 768 px. */
-const LAPTOP = {
-  /** The rows of code that would fit without a verdict. */
-  codeRows: 33,
-  /** The height of a verdict's row, in rows of code. */
-  verdictRowHeight: 1.35,
-  /** The number of characters after which a headline wraps. */
-  headlineColumns: 100,
-  /** The number of characters after which a note wraps. */
-  noteColumns: 160,
-};
-
-/** A note below the headline. Its label may be any text, such as "Error". */
-export type PageNote = Pick<Note, "text" | "rows"> & { label?: string };
+/** A note below the headline. */
+export interface PageNote extends Pick<Note, "text" | "rows"> {
+  /** Any text, such as "Error". */
+  label?: string;
+  /** Words after the text that matter less. */
+  aside?: string;
+}
 
 /** The verdict at the top of a report. */
 export interface Verdict {
@@ -70,18 +63,6 @@ export function namesOf(
     // Resolving turns a path such as "." into the name of its folder.
     program ? basename(resolve(program)) : undefined,
   ];
-}
-
-/** Returns the number of rows of code that fit below a verdict, on a laptop. */
-export function roomBelow({ headline, notes }: Verdict): number {
-  const headlineRows = Math.ceil(headline.length / LAPTOP.headlineColumns);
-  const noteRows = notes.reduce((sum, note) => sum + countRows(note), 0);
-  const verdictHeight = LAPTOP.verdictRowHeight * (headlineRows + noteRows);
-  return Math.floor(LAPTOP.codeRows - verdictHeight);
-}
-
-function countRows({ text, rows = [] }: PageNote): number {
-  return Math.ceil(text.length / LAPTOP.noteColumns) + rows.length;
 }
 
 /** Returns one half of the first screen. Its body scrolls if it doesn't fit. */
@@ -144,9 +125,13 @@ ${panesHtml}
 </div>`;
 }
 
-function noteHtml({ label, text, rows = [] }: PageNote): Html {
+function noteHtml({ label, text, aside, rows = [] }: PageNote): Html {
   const tone = label ? "" : "soft";
-  const contents = [plainText(text), preformatted(rows.map(plainText))];
+  const contents = [
+    plainText(text),
+    aside ? markup` <span class="soft aside">${plainText(aside)}</span>` : "",
+    preformatted(rows.map(plainText)),
+  ];
   return markup`<div class="note ${tone}"><b>${label}</b><div>${contents}</div></div>\n`;
 }
 

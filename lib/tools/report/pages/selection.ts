@@ -11,26 +11,20 @@ import type { Arrow } from "../../diagnosis/story/story.ts";
 import { plainText } from "../../../util/plain_text.ts";
 import type { ExcerptRenderer } from "./excerpt_renderer.ts";
 
-/** The rows that a short body and its heading take from the code. */
-const BODY_ROWS = 7;
-
 /**
  * Returns the views, and the CSS rules that show a view while its message's
  * radio button is checked.
- *
- * @param room The number of rows that fit on the screen.
  */
 export async function renderMessageViews(
   arrows: readonly Arrow[],
   excerpts: ExcerptRenderer,
-  room: number,
 ): Promise<{ views: Html[]; style: string }> {
   const views: Html[] = [];
   for (const arrow of arrows) {
     const { m, src, dest, body, senders } = arrow;
     const ends = plainText(`${src} → ${dest}`);
     const times = describeTimes(arrow);
-    const code = await excerpts.render(senders, room - BODY_ROWS);
+    const code = await excerpts.render(senders);
     views.push(
       markup`<div class="view" data-message="${m}"><p><b>${ends}</b> <span class="soft">${times}</span></p>
 <pre>${body}</pre>

@@ -7,6 +7,7 @@ import { type Content, type Html, markup } from "../../../util/html.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { endingOf, shadeOf } from "../../diagnosis/analysis/ending.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import type { Contrast } from "../../diagnosis/expected/contrast.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import { withWarning } from "../../diagnosis/words/ending_words.ts";
 import { plainText } from "../../../util/plain_text.ts";
@@ -14,7 +15,6 @@ import { type Note, statementLines } from "../../diagnosis/words/note.ts";
 import type { Sources } from "../../source/sources.ts";
 import { sequence } from "../diagram/sequence.ts";
 import type { Invocation } from "../invocation.ts";
-import { contrastRows } from "../story/contrast_rows.ts";
 import { ExcerptRenderer } from "./excerpt_renderer.ts";
 import { figuresPane } from "./figures_pane.ts";
 import {
@@ -22,15 +22,12 @@ import {
   type PageNote,
   pane,
   type Report,
-  roomBelow,
   uncheckedPane,
   type Verdict,
 } from "./first_screen.ts";
 import { renderMessageViews } from "./selection.ts";
 
 const NO_LINE = "Gyre knows no line of your code for this run.";
-/** The pane scrolls, so whole functions may take this many rows. */
-const SCROLLED_ROWS = 200;
 
 /**
  * Returns the contents of the first screen. If a pass has hints, their source
@@ -44,12 +41,10 @@ export async function layOutPanes(
   const { story } = run.diagnosis;
   const { arrows, places, functions } = story;
   const verdict = describeVerdict(run);
-  const room = roomBelow(verdict);
   const excerpts = new ExcerptRenderer(sources);
-  const { views, style } = await renderMessageViews(arrows, excerpts, room);
+  const { views, style } = await renderMessageViews(arrows, excerpts);
   const caveats = listCaveats(story);
-  const codeRows = functions.length > 0 ? SCROLLED_ROWS : room - caveats.length;
-  const code = await excerpts.render(places, codeRows, functions);
+  const code = await excerpts.render(places, functions);
 
   const isPass = run.passed && !run.stuck;
   const panes = isPass
@@ -96,11 +91,7 @@ function describeVerdict(run: Diagnosed): Verdict {
   const notes: PageNote[] = [
     { label: "Error", text: error ?? "" },
     { text: story.aboutRepeat.join(" ") },
-    {
-      label: "Reply",
-      text: "",
-      rows: contrastRows(contrast).map((row) => row.trim()),
-    },
+    ...contrast ? contrastNotes(contrast) : [],
     ...story.notes,
     { label: "More", text: "", rows: [...details, ...others] },
     { text: rest },
@@ -114,6 +105,17 @@ function describeVerdict(run: Diagnosed): Verdict {
     headline: word ? heading : withWarning(heading, ending),
     notes: notes.filter(hasContent),
   };
+}
+
+function contrastNotes({ expected, rule, found }: Contrast): PageNote[] {
+  return [
+    { label: "Expected", text: expected, aside: rule },
+    ...found.map(({ part, origin }) => ({
+      label: "Found",
+      text: part,
+      aside: origin,
+    })),
+  ];
 }
 
 function hasContent({ text, rows = [] }: PageNote): boolean {

@@ -10,7 +10,7 @@ import { sentenceRows, type Style } from "./style.ts";
  */
 export function contrastRows(
   contrast: Contrast | undefined,
-  style: Pick<Style, "columns"> = {},
+  style: Pick<Style, "columns">,
 ): string[] {
   if (contrast === undefined) return [];
   const { expected, rule, found } = contrast;

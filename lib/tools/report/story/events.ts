@@ -23,16 +23,10 @@ export interface TimelineEvent {
   order: number;
   /** A message's sender and receiver, as in "n0 → n1". Other events have none. */
   ends?: string;
-  /** Whether the sender or the receiver is a client. */
-  hasClient?: boolean;
   /**
    * Whether the event is a call that may serve any of several open requests.
    */
   isUnowned?: boolean;
-  /**
-   * Whether the event is a new leader, or the message of an essential arrow.
-   */
-  isEssential?: boolean | undefined;
   text: string;
   /** The event's role in the failure, such as "lost". */
   remark?: string | undefined;
@@ -88,9 +82,7 @@ function messageEvent(arrow: Arrow, reply: Arrow | undefined): TimelineEvent {
     atMs: shownMs(moment),
     order: moment.m,
     ends: `${src} → ${dest}`,
-    hasClient: isClient(src) || isClient(dest),
     isUnowned: arrow.labels.some(({ kind }) => kind === "node-call"),
-    isEssential: arrow.isEssential,
     text: contentOf(arrow) + (reply ? `: ${replyText(reply)}` : ""),
     remark: [...labels.map(({ text }) => text), ...arrivalRemarks(arrow)].join(
       ", ",
@@ -132,7 +124,6 @@ function periodEvent({ kind, fromMs, end, text }: Period): TimelineEvent {
   return {
     atMs: fromMs,
     order: precedesMessages ? -1 : Infinity,
-    isEssential: kind === "leader",
     text: showsEnd ? `until ${formatPreciseSeconds(end.atMs)}, ${text}` : text,
   };
 }

@@ -1,115 +1,136 @@
 /**
- * Divides the rows of a terminal among the parts of a run's story. The story is
- * everything below the verdict's opening lines: the cause, the timeline, the
- * quoted source and the advice.
+ * Lays out the story of a run for the terminal. The story is everything below
+ * the verdict's opening lines. Details come first, and the conclusion comes last,
+ * so that it stays on a screen of any height.
  */
+import { plural } from "../../../util/plural.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
-import { statementLines } from "../../diagnosis/words/note.ts";
+import {
+  atVerbosity,
+  type Note,
+  noteText,
+  statementLines,
+} from "../../diagnosis/words/note.ts";
 import type { Sources } from "../../source/sources.ts";
-import { essentialEvents, reservedRows } from "../evidence/timeline.ts";
-import { shortTimeline } from "./fit.ts";
-import { listOpeningLines } from "./opening.ts";
-import { type Parts, renderParts, terminalLines } from "./parts.ts";
-import { rowsOf, SCREEN, type Style } from "./style.ts";
+import { chooseNotes } from "../evidence/notes.ts";
+import { withoutForeignCode } from "../evidence/shareable.ts";
+import type { Tone } from "../terminal/verdict_colour.ts";
+import { contrastRows } from "./contrast_rows.ts";
+import { buildTimeline } from "./events.ts";
+import { sourceRows } from "./source_rows.ts";
+import { sentenceRows, spaced, type Style } from "./style.ts";
 import { timelineRows } from "./timeline_rows.ts";
 
-/** Placeholders for `Details:` and the next step, if they are not known yet. */
-const USUAL_END = ["", ""];
-/** The largest number of rows of source, which `--verbose` shows. */
-const MAX_SOURCE_ROWS = 200;
+const STOPPED_EARLY =
+  "The test stopped early: --no-fail-fast runs it to the end.";
 
-/** The parts whose length depends on the room. */
-interface Evidence {
-  timeline: readonly string[];
-  source: readonly string[];
-  /** Whether events or functions are left out. */
-  isFolded: boolean;
-}
+const LABEL_TONES: Readonly<Partial<Record<NonNullable<Note["label"]>, Tone>>> =
+  { Cause: "invalid", Fix: "valid" };
 
-/** Lays out a story. Only the timeline and the source are shortened to fit the screen. */
+/** Returns the rows of a story. Blank rows separate its parts. */
 export function layOutStory(
   run: Diagnosed,
   sources: Sources,
   style: Style,
 ): string[] {
-  const { story } = run.diagnosis;
-  if (hasOnlyCaveats(story)) return terminalLines(story.caveats);
-  const parts = renderParts(run, sources, style);
-  return joinParts(parts, fitEvidence(run, parts, style));
-}
+  const story = style.isShared
+    ? withoutForeignCode(run.diagnosis.story, sources)
+    : run.diagnosis.story;
+  const caveats = terminalLines(story.caveats, style);
+  if (story.isComplete && !story.hasLookedForLines) return caveats;
 
-/** Whether a story has nothing to add to the opening lines, except caveats. */
-export function hasOnlyCaveats(
-  { isComplete, hasLookedForLines }: Story,
-): boolean {
-  return isComplete && !hasLookedForLines;
-}
-
-/**
- * Chooses the timeline and the source that fit on the screen together. If both
- * don't fit, the timeline is shortened first.
- */
-function fitEvidence(run: Diagnosed, parts: Parts, style: Style): Evidence {
-  const { below = USUAL_END, rows: height = 0 } = style;
-  const opening = statementLines(listOpeningLines(run));
-  const roomForSource = (evidence: Omit<Evidence, "source">) => {
-    // The one row of this empty source is left for the shell's prompt.
-    const lines = joinParts(parts, { ...evidence, source: [""] });
-    const usedRows = rowsOf([...opening, ...lines, ...below], style);
-    return Math.max(SCREEN.rows, height) - usedRows;
-  };
-
-  const whole = {
-    timeline: timelineRows(parts.events, style),
-    isFolded: false,
-  };
-  const needed = parts.source({ room: MAX_SOURCE_ROWS, isTight: true }).length;
-  const room = style.isVerbose ? MAX_SOURCE_ROWS : roomForSource(whole);
-  if (needed <= room || needed === 0) {
-    return { ...whole, source: parts.source({ room }) };
+  const notes = chooseNotes(story, style);
+  const renderNotes = (chosen: readonly Note[]) =>
+    chosen.flatMap((note) => noteRows(note, style));
+  const wrap = (sentences: readonly string[]) =>
+    sentences.flatMap((sentence) => sentenceRows(sentence, style));
+  const source = sourceRows(story, sources, style);
+  // The opening of a complete story has said everything but the source lines.
+  if (story.isComplete) {
+    const parts = spaced([renderNotes(notes.uncaught), source]);
+    return [...parts, "", ...wrap(caveats)];
   }
 
-  // The essential lines of the functions matter more than most of the timeline.
-  const excess = needed - roomForSource({ ...whole, isFolded: true });
-  const leastRows = countEssentialRows(parts, style) +
-    reservedRows(parts.events, run.diagnosis.story);
-  const rows = Math.max(leastRows, whole.timeline.length - excess);
-  const folded = {
-    timeline: shortTimeline(parts.events, rows, style, { countsRest: false }),
-    isFolded: true,
-  };
-  return { ...folded, source: parts.source({ room: roomForSource(folded) }) };
-}
-
-function joinParts(
-  parts: Parts,
-  { timeline, source, isFolded }: Evidence,
-): string[] {
+  const remarks = terminalLines(story.remarks, style);
   return [
-    ...spaced([parts.repeat]),
-    ...parts.details,
     ...spaced([
-      parts.cause,
-      [...parts.timelineHeading, ...timeline],
-      parts.facts,
-      parts.uncaught,
+      style.isVerbose ? [...extraRows(story), ...wrap(story.aboutRepeat)] : [],
       source,
-      parts.advice,
-      parts.extras,
+      wrap(caveats),
+      renderNotes([...notes.facts, ...notes.uncaught]),
+      eventRows(story, style),
+      [...problemRows(story, style), ...renderNotes(notes.conclusion)],
     ]),
     "",
-    ...parts.caveats,
-    ...parts.remarks({ isFolded }),
+    ...wrap([...remarks, ...describeFlags(run, style)]),
   ];
 }
 
-/** Counts the rows of those events that a timeline should never lose. */
-export function countEssentialRows({ events }: Parts, style: Style): number {
-  return timelineRows(essentialEvents(events), style).length;
+/** Returns the lines of those notes that the terminal shows. */
+function terminalLines(notes: readonly Note[], { isVerbose }: Style): string[] {
+  const shown = notes.filter(({ only }) => only !== "report");
+  return statementLines(atVerbosity(shown, isVerbose));
 }
 
-/** Puts a blank line before each part that isn't empty. */
-export function spaced(parts: readonly (readonly string[])[]): string[] {
-  return parts.flatMap((part) => part.length > 0 ? ["", ...part] : []);
+function extraRows({ extras, run }: Story): string[] {
+  const needsHeading = run === "repeat" && extras.length > 0;
+  return needsHeading ? ["In the first run:", ...extras] : [...extras];
+}
+
+/** Returns the timeline, below its heading if it has one. */
+function eventRows(story: Story, style: Style): string[] {
+  const { title, size } = story;
+  const periods = story.periods
+    .filter(({ isOptional }) => style.isVerbose || !isOptional);
+  const rows = timelineRows(buildTimeline({ ...story, periods }), style);
+  return title ? [`${title}: ${size}`, ...rows] : rows;
+}
+
+/** Returns the rows that continue the first problem, such as "expected" and "found". */
+function problemRows({ problems }: Story, style: Style): string[] {
+  const others = style.isVerbose ? problems.others : [];
+  return [
+    ...problems.details.map(indent),
+    ...contrastRows(problems.contrast, style),
+    ...others.map(indent),
+  ];
+}
+
+function noteRows(note: Note, style: Style): string[] {
+  const { label, text, rows = [], evidence = [] } = note;
+  const sentence = text
+    ? sentenceRows(noteText(note, style.sameErrorAs), style)
+    : [];
+  const painted = sentence.map((row, i) =>
+    i === 0 ? paintLabel(row, label, style) : row
+  );
+  return [...painted, ...rows.map(indent), ...evidence];
+}
+
+/** Colours the label with which a row starts, such as "Cause:". */
+function paintLabel(row: string, label: Note["label"], style: Style): string {
+  if (!label) return row;
+  const prefix = `${label}:`;
+  const tone = LABEL_TONES[label] ?? "unknown";
+  return style.paint(prefix, tone) + row.slice(prefix.length);
+}
+
+function indent(line: string): string {
+  return `  ${line}`;
+}
+
+/** Returns a line that says what `--verbose` and `--no-fail-fast` would add, if anything. */
+function describeFlags(run: Diagnosed, { isVerbose }: Style): string[] {
+  const { isSearch, problems: { count } } = run.diagnosis.story;
+  const leftOut: string[] = [];
+  if (isSearch) leftOut.push("the whole run with the nodes' logs");
+  if (count > 0) leftOut.push(`${plural(count, "other kind")} of problem`);
+
+  const sentences: string[] = [];
+  if (!isVerbose && leftOut.length > 0) {
+    sentences.push(`--verbose shows ${leftOut.join(", and ")}.`);
+  }
+  if (run.stoppedEarly && !run.failure) sentences.push(STOPPED_EARLY);
+  return sentences.length > 0 ? [sentences.join(" ")] : [];
 }

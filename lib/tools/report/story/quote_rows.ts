@@ -16,7 +16,6 @@ import type { SourceMark } from "../../diagnosis/story/story.ts";
 import { plainText } from "../../../util/plain_text.ts";
 import { markAt, type Quote } from "../../source/quote.ts";
 import type { Tone } from "../terminal/verdict_colour.ts";
-import { depthOf, joinShortBlocks } from "./short_blocks.ts";
 import { type Style, widthOf, wrapped } from "./style.ts";
 
 /** The columns before the code, besides those of the line number. */
@@ -41,10 +40,14 @@ const TONES: Readonly<Record<SourceMark["tone"], Tone>> = {
 export function quoteRows(quote: Quote, name: string, style: Style): string[] {
   const { paint } = style;
   const heading = headingRow(quote.title, name, style);
-  const lines = joinShortBlocks(quote);
+  const lines = quote.lines.map(({ at, text, fold }) => ({
+    at,
+    text: text.replaceAll("\t", "  ").trimEnd() + fold,
+  }));
   if (!isNonEmpty(lines)) return [rowWithoutSource(quote, heading, style)];
 
-  const indent = Math.min(...lines.map(({ text }) => depthOf(text)));
+  const nonBlank = lines.filter(({ text }) => text !== "");
+  const indent = Math.min(...nonBlank.map(({ text }) => depthOf(text)));
   const digits = String(lastItem(lines).at).length;
   const width = widthOf(style) - digits - GUTTER_WIDTH;
   const gutter = (number: number | "", mark?: SourceMark) => {
@@ -58,7 +61,7 @@ export function quoteRows(quote: Quote, name: string, style: Style): string[] {
     const marks = quote.marks.filter(({ line }) => line === at);
     const firstGutter = gutter(at, markAt(quote.marks, at));
     return addRemark(code, marks, width, style)
-      .map((row, i) => (i === 0 ? firstGutter : gutter("")) + row);
+      .map((row, i) => ((i === 0 ? firstGutter : gutter("")) + row).trimEnd());
   });
   return [heading, ...rows];
 }
@@ -84,6 +87,11 @@ function rowWithoutSource(
   return cells.join("  ");
 }
 
+/** Returns the length of a line's indentation. */
+function depthOf(text: string): number {
+  return text.search(/\S|$/);
+}
+
 function wrapCode(code: string, width: number): NonEmpty<string> {
   if (code.length <= width) return [code];
   const [first = ""] = wrapped(code, width);
@@ -105,8 +113,6 @@ function addRemark(
   if (`${last}  ← ${remarkText(marks)}`.length <= width) {
     return [...code.slice(0, -1), `${last}  ${paintRemark("←", marks, style)}`];
   }
-  // A remark that only repeats the timeline is not worth a row.
-  if (marks.every(({ isInTimeline }) => isInTimeline)) return code;
   const indent = " ".repeat(depthOf(code[0]));
   return [...code, indent + paintRemark("^", marks, style)];
 }

@@ -2,14 +2,10 @@
  * Defines how a failure is printed in the terminal: the width, the colours, and
  * the wrapping of long lines.
  */
-import { stripVTControlCharacters } from "node:util";
 import { type Paint, PLAIN } from "../terminal/verdict_colour.ts";
 
-/** A failure should fit a screen of this size. */
-export const SCREEN = { columns: 100, rows: 30 };
-
-/** The timeline and the source keep to these widths, however narrow or wide the terminal is. */
-const WIDTH = { least: 60, most: 160 };
+/** The width of the timeline and of the source in a file or a pipe, and its limits in a terminal. */
+const WIDTH = { usual: 100, least: 60, most: 160 };
 /** Matches a space, except that in a count such as "<14 items>", which stays together. */
 const BREAKABLE_SPACE = / (?!items?>)/g;
 
@@ -19,13 +15,6 @@ export interface Style {
   paint: Paint;
   /** The width of the terminal. In a file or a pipe, sentences are not wrapped. */
   columns?: number | undefined;
-  /**
-   * The height of the terminal. A verdict may use all of its rows, and at least
-   * those of {@linkcode SCREEN}.
-   */
-  rows?: number | undefined;
-  /** The lines that are printed after the story. */
-  below?: readonly string[];
   /** Whether the text is for a report, which quotes only the project's own files. */
   isShared?: boolean;
   /** Whether rows may be of any length. A report can't hide a secret that a line break splits. */
@@ -39,7 +28,7 @@ export const BRIEF: Style = { isVerbose: false, paint: PLAIN };
 
 /** Returns the width of the timeline and of the source. */
 export function widthOf(
-  { columns = SCREEN.columns, isUnwrapped }: Style,
+  { columns = WIDTH.usual, isUnwrapped }: Style,
 ): number {
   if (isUnwrapped) return Infinity;
   return Math.max(WIDTH.least, Math.min(columns, WIDTH.most));
@@ -82,13 +71,7 @@ export function sentenceRows(
   return [first, ...more.map((row) => `  ${row}`)];
 }
 
-/** Counts the rows that some lines take on the screen. */
-export function rowsOf(lines: readonly string[], style: Style): number {
-  const { columns = SCREEN.columns } = style;
-  let rows = 0;
-  for (const line of lines) {
-    const { length } = stripVTControlCharacters(line);
-    rows += Math.max(1, Math.ceil(length / columns));
-  }
-  return rows;
+/** Puts a blank row before each part that isn't empty. */
+export function spaced(parts: readonly (readonly string[])[]): string[] {
+  return parts.flatMap((part) => part.length > 0 ? ["", ...part] : []);
 }

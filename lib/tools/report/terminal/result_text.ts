@@ -3,7 +3,7 @@ import { endingOf } from "../../diagnosis/analysis/ending.ts";
 import { findReservation } from "../../diagnosis/analysis/reservations.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { withWarning } from "../../diagnosis/words/ending_words.ts";
-import { statementLines } from "../../diagnosis/words/note.ts";
+import { atVerbosity, statementLines } from "../../diagnosis/words/note.ts";
 import { listOpeningLines } from "../story/opening.ts";
 import { storyLines } from "../story/story.ts";
 import { BRIEF } from "../story/style.ts";
@@ -47,17 +47,24 @@ export function resultText(
   sameErrorAs?: string,
 ): string[] {
   const shown = verdictOf(result);
-  const [verdict, ...rest] = statementLines(shown.lines, sameErrorAs);
+  const isVerbose = shown.kind === "run" && shown.isVerbose;
+  const opening = atVerbosity(shown.lines, isVerbose);
+  const [verdict, ...rest] = statementLines(opening, sameErrorAs);
   if (verdict === undefined) return [];
   const story = shown.kind === "run"
-    ? storyLines(shown.json, {
-      ...BRIEF,
-      isVerbose: shown.isVerbose,
-      sameErrorAs,
-    })
+    ? storyLines(shown.json, { ...BRIEF, isVerbose, sameErrorAs })
     : [];
   const preface = searchOf(shown)?.preface ?? [];
   return [...preface, withWarning(verdict, shown.ending), ...rest, ...story];
+}
+
+/** Says what has failed, without naming the test. */
+export function problemOf(result: CommandResult): string {
+  const shown = verdictOf(result);
+  if (shown.kind !== "run") return shown.summary;
+  const { story } = shown.json.diagnosis;
+  const { heading, error } = story.repeatHeadline ?? story.headline;
+  return error ? `${heading} ${error}` : heading;
 }
 
 /**

@@ -2,7 +2,9 @@
 import { assertEquals } from "@std/assert";
 import {
   CRASH,
+  crashMarks,
   ERROR_ELSEWHERE,
+  errorMarks,
   repeatErrorNotes,
   threadErrorNotes,
   UNCAUGHT_ERROR,
@@ -79,19 +81,27 @@ Deno.test("errors: an uncaught one is blamed only if no other node is", () => {
   assertEquals(tonesIf("n1"), ["", `related: ${label}`]);
 });
 
-Deno.test("locks: the line that took a forgotten lock is marked, with the lines after it", () => {
+Deno.test("locks: the line that took a forgotten lock is marked", () => {
   const unreleased = [{ node: "n1", stack: [frame(7)] }];
   const [mark, ...others] = FORGOTTEN_LOCK.places!(
     { lines: { unreleased } } as never,
   );
-  const { line, kind, label, text, brief, looksAhead } = mark!;
-  assertEquals([{ line, kind, label, text, brief, looksAhead }, others], [{
+  const { line, kind, label, text, brief } = mark!;
+  assertEquals([{ line, kind, label, text, brief }, others], [{
     line: 7,
     kind: "unreleased-lock",
     label: "Locked here",
     text: "n1 never released this lock",
     brief: "Took a lock that was never released",
-    looksAhead: true,
   }, []]);
   assertEquals(FORGOTTEN_LOCK.places!({} as never), []);
+});
+
+Deno.test("errors: each call of a crash or an uncaught error is marked, and a recursive one once", () => {
+  const lines = [1, 2, 3, 4, 5, 6];
+  const stack = [...lines, 6, 6].map((line) => frame(line));
+  const error = { node: "n0", text: "boom", stack };
+  for (const marks of [crashMarks(error), errorMarks(error)]) {
+    assertEquals(marks.map(({ line }) => line), lines);
+  }
 });

@@ -3,7 +3,11 @@ import { assertEquals } from "@std/assert";
 import { match } from "node:assert";
 import type { SourceLines } from "../../../../lib/tools/diagnosis/analysis/source_lines.ts";
 import { diagnose } from "../../../../lib/tools/diagnosis/diagnose.ts";
-import { raceLines } from "../../../../lib/tools/diagnosis/stacks/data_race.ts";
+import {
+  DATA_RACE,
+  raceLines,
+  separateRacesNote,
+} from "../../../../lib/tools/diagnosis/stacks/data_race.ts";
 import {
   errorMarks,
   errorNote,
@@ -177,17 +181,54 @@ Deno.test("data race: the logs are named once, after the last race of this seed"
 Deno.test("data race: beside another failure, only the first is marked, and none is blamed", () => {
   const { notes, places } = storyWith({ races: [race("n0"), race("n1")] });
   const note = notes.at(-1);
-  assertEquals([note?.label, note?.evidence?.[0]], [
+  assertEquals([note?.label, note?.evidence, note?.list?.length], [
     "Also",
-    "Two accesses in n1 are a data race:",
+    [],
+    7,
   ]);
   assertEquals(
     note?.text,
-    "n0 has a data race at main.go:1 and main.go:2, which may be a separate bug. Fix: hold the same mutex at both accesses.",
+    "n0 has a data race at main.go:1 and main.go:2. Fix: hold the same mutex at both accesses. Gyre found 2 data races, which may be separate bugs.",
   );
   assertEquals(places.map(({ tone, brief, text }) => [tone, brief, text]), [
     ["related", "Data race 1: a write", "The earlier access in n0: a write"],
     ["related", "Data race 1: a read", "The later access in n0: a read"],
+  ]);
+});
+
+Deno.test("data race: a single one needs no count, and shows its accesses only if a line is unknown", () => {
+  const { text, evidence, list } = separateRacesNote([race("n0")]);
+  assertEquals([text, evidence, list], [
+    "n0 has a data race at main.go:1 and main.go:2, which may be a separate bug. Fix: hold the same mutex at both accesses.",
+    [],
+    undefined,
+  ]);
+  const accesses = [
+    { isWrite: true, frame: frame(6) },
+    { isWrite: false, frame: undefined },
+  ] as const;
+  const unlined = separateRacesNote([race("n0", { accesses }), race("n1")]);
+  assertEquals(unlined.evidence?.length, 4);
+});
+
+Deno.test("data race: those that are not marked, or not the first of a pass, are only counted", () => {
+  const races = (count: number) => Array(count).fill(race("n0"));
+  const counted = (count: number) =>
+    storyWith({
+      findings: [finding({ kind: "data-race" })],
+      races: races(count),
+    })
+      .notes.filter(({ list }) => list).map(({ text }) => text);
+  assertEquals([counted(4), counted(5)], [[], [
+    "Gyre found 1 more data race.",
+  ]]);
+  const hints = (count: number) =>
+    DATA_RACE.mistakes!({ races: races(count) } as never)
+      .map(({ rows, list }) => [rows?.at(-1), list?.length]);
+  assertEquals([hints(0), hints(1), hints(3)], [
+    [],
+    [["The log of n0 has their stacks.", undefined]],
+    [["Gyre found 2 more data races.", 8]],
   ]);
 });
 

@@ -146,9 +146,7 @@ Deno.test("the wrong reply is shown even if the leader sent it in place of the a
     return { ...message, ...moved, line: JSON.stringify(moved) };
   });
   const { arrows } = diagnosed({ ...result, messages }).diagnosis.story;
-  const blamed = arrows.filter(({ isBlamed, isEssential }) =>
-    isBlamed && isEssential
-  );
+  const blamed = arrows.filter(({ isBlamed }) => isBlamed);
   assertEquals(blamed.map(({ src, type }) => `${src} ${type}`), ["n2 read_ok"]);
 });
 
@@ -192,18 +190,6 @@ Deno.test("a reply points to code only if its node gave it without hearing from 
   const { marks, table } = examined(result);
   const traced = marks.filter(({ role }) => role === "reply");
   assertEquals(traced.map(({ m }) => table.at(m)?.body.type), ["write_ok"]);
-});
-
-Deno.test("a short timeline keeps the write, the read and the leaders", () => {
-  const result = lostWrite(
-    (run) => run.send("n0", "n1", COPY),
-    ledBy(["n0", 500]),
-  );
-  const events = buildTimeline(diagnosed(result).diagnosis.story);
-  assertEquals(
-    events.filter(({ isEssential }) => isEssential).map(({ text }) => text),
-    ["n0 becomes the leader", "write", "write_ok", "read", "read_ok"],
-  );
 });
 
 Deno.test("a wrong type of reply leaves out a write that was lost at another time", () => {

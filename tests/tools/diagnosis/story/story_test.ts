@@ -46,7 +46,6 @@ Deno.test("arrows: a store's messages have few names, and its errors have a mean
   assertEquals(flagged("isFromService"), [2, 4]);
   assertEquals(flagged("isReply"), [2, 4, 5]);
   assertEquals(flagged("isFinal"), [0, 5]);
-  assertEquals(flagged("isEssential"), [0, 5]);
   assertEquals(flagged("isBlamed"), [5]);
 });
 
@@ -62,24 +61,6 @@ Deno.test("arrows: of two replies that contradict each other, neither is blamed"
     false,
     false,
   ]);
-  assertEquals(arrows.map(({ isEssential }) => isEssential), [
-    false,
-    false,
-    true,
-    true,
-  ]);
-});
-
-Deno.test("arrows: in a crash, the unanswered request is essential", () => {
-  const script: Script = (
-    run,
-  ) => [echo(run), run.operation({ f: "echo", unanswered: "timeout" })];
-  assertEquals(
-    storyIn(resultOf(script, crashed("boom"))).arrows.map(({ isEssential }) =>
-      isEssential
-    ),
-    [false, false, true],
-  );
 });
 
 Deno.test("arrows: a long stored value keeps what differs from the key's other values", () => {
@@ -115,14 +96,17 @@ Deno.test("story: a repeat that differs is introduced, with its problem if that 
       isRealTime,
     };
     const other = examined(resultOf(echo, { findings: [finding({ text })] }));
-    return storyIn(resultOf(echo, failed), {}, { lines, other }).aboutRepeat;
+    const story = storyIn(resultOf(echo, failed), {}, { lines, other });
+    return [...story.aboutRepeat, story.repeatHeadline?.line];
   };
   assertEquals(aboutRepeat("wrong"), [
-    "The rest describes a repeat in virtual time, which failed in the same way.",
+    "The rest describes a second run in virtual time, which failed in the same way.",
+    undefined,
   ]);
   assertEquals(aboutRepeat("worse", true), [
-    "The rest describes a repeat in real time, which failed in the same way:",
+    "The rest describes a second run in real time, which failed in the same way:",
     "Worse.",
+    "Invalid: worse",
   ]);
 });
 

@@ -83,7 +83,27 @@ Deno.test("periods: only three faults are drawn", () => {
     fromMs: 14,
     text: "from here on, 2 faults not drawn",
     isMoment: true,
+    isOptional: true,
   }]);
+});
+
+Deno.test("periods: a pause is optional unless it has held up a shown message", () => {
+  const pause = (node: string, fromMs: number, untilMs: number) =>
+    periodsAmong((run) => {
+      run.at(10).send("n0", "n1", {});
+      run.at(20).send("n1", "n0", {});
+    }, [{
+      kind: "pause",
+      fromUs: fromMs * 1000,
+      untilUs: untilMs * 1000,
+      nodes: [node],
+      drops: {},
+    }])
+      .map(({ text, isOptional }) => [text, isOptional]);
+  assertEquals(pause("n1", 10, 15), [["Gyre pauses n1", undefined]]);
+  assertEquals(pause("n1", 5, 10), [["Gyre pauses n1", undefined]]);
+  assertEquals(pause("n0", 10, 15), [["Gyre pauses n0", true]]);
+  assertEquals(pause("n1", 15, 25), [["Gyre pauses n1", true]]);
 });
 
 Deno.test("periods: a partition counts during a message between shown nodes, or if it cut one in flight", () => {

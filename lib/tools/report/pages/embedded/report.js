@@ -1,5 +1,8 @@
 // The parts of a report that need JavaScript.
 
+/** The height of the code that stays visible below a mark, in px. */
+const BELOW_MARK = 40;
+
 /** Fills the player's page with the recording, and shows it. */
 async function startPlayer(frame) {
   const read = (id) => {
@@ -40,9 +43,22 @@ for (const button of document.querySelectorAll("button")) {
   button.onclick = () => copy(button);
 }
 
+/** Scrolls the pane of the code until the first mark of its first function is visible. */
+function revealMark() {
+  const body = document.querySelector("#code .body");
+  if (!body) return;
+  body.scrollTop = 0;
+  const remark = [...body.querySelectorAll(".excerpt:first-of-type .remark")]
+    .find(({ offsetParent }) => offsetParent);
+  if (!remark) return;
+  const { bottom } = body.getBoundingClientRect();
+  body.scrollTop = remark.getBoundingClientRect().bottom - bottom + BELOW_MARK;
+}
+
+revealMark();
 // On a phone, the code of a selected message may be outside the window.
 document.querySelector("#messages")?.addEventListener("change", () => {
-  document.querySelector("#code .body").scrollTop = 0;
+  revealMark();
   document.querySelector("#code").scrollIntoView({ block: "nearest" });
 });
 

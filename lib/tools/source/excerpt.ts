@@ -1,0 +1,98 @@
+/** Collects the lines of one function that a verdict quotes. Only a long function is folded. */
+import type { SourceMark } from "../diagnosis/story/story.ts";
+import type { Definition } from "./functions.ts";
+import type { QuotedLine } from "./quote.ts";
+import type { OutlinedSource } from "./sources.ts";
+import { isWithin, type Span } from "./span.ts";
+
+/** A function with more lines than this is folded. */
+const MAX_WHOLE_LINES = 60;
+/** The lines that stay around a mark in a folded function. Those before it lead up to it. */
+const AROUND_MARK = { before: 20, after: 10 };
+
+/** Captures "main" in "main.func1.2". The rest of such a name only numbers a closure. */
+const GO_CLOSURE = /^(.+?)(?:\.(?:func|gowrap|deferwrap)?\d+)+$/;
+
+/** The text and the functions of a file that may be quoted. */
+export type QuotedFile = Pick<OutlinedSource, "lines" | "functions">;
+
+/** A function, and those of its lines that are shown. */
+export class Excerpt {
+  readonly definition: Definition;
+  readonly #source: QuotedFile;
+  /** The function's lines, without those of the handlers that it defines. */
+  readonly #own: readonly number[];
+  readonly #shown = new Set<number>();
+
+  constructor(source: QuotedFile, definition: Definition) {
+    this.definition = definition;
+    this.#source = source;
+    this.#own = source.functions.ownLines(definition);
+  }
+
+  /** The number of lines that are shown. */
+  get size(): number {
+    return this.#shown.size;
+  }
+
+  /** Returns the hidden lines that a reader needs to understand a marked line. */
+  missingAround(line: number): number[] {
+    const { before, after } = AROUND_MARK;
+    return this.missingOf({ from: line - before, to: line + after });
+  }
+
+  /**
+   * Returns the hidden lines that a reader needs to understand a part of the
+   * function. Those are all of its lines, unless it is long.
+   */
+  missingOf(part: Span): number[] {
+    const needed = this.#own.length <= MAX_WHOLE_LINES
+      ? this.#own
+      : this.#withOpeners(this.#own.filter((line) => isWithin(line, part)));
+    return needed.filter((line) => !this.#shown.has(line));
+  }
+
+  /** Shows some lines, and the function's first line. */
+  show(lines: readonly number[]): void {
+    for (const line of [this.definition.from, ...lines]) this.#shown.add(line);
+  }
+
+  shows({ line = 0 }: SourceMark): boolean {
+    return this.#shown.has(line);
+  }
+
+  /** Returns the shown lines in their order. */
+  quoteLines(): QuotedLine[] {
+    const { lines, functions: { outline } } = this.#source;
+    return [...this.#shown].sort((a, b) => a - b).map((at) => {
+      const next = outline.nextCode(at);
+      const isFolded = !this.#shown.has(at + 1) &&
+        next <= this.definition.to && !this.#shown.has(next);
+      return { at, text: lines[at - 1] ?? "", fold: isFolded ? " ⋯" : "" };
+    });
+  }
+
+  /** Keeps the start of a long part, and adds the lines that open the blocks around it, such as its `case`. */
+  #withOpeners(part: readonly number[]): number[] {
+    const { outline } = this.#source.functions;
+    const openers: number[] = [];
+    let line = part.find((line) => outline.hasCode(line)) ?? 0;
+    while (outline.parent(line) >= this.definition.from) {
+      line = outline.parent(line);
+      openers.push(line);
+    }
+    return [...openers, ...part.slice(0, MAX_WHOLE_LINES)];
+  }
+}
+
+/**
+ * Returns the title of a quote: the function's name in the source, or else its
+ * name in a stack.
+ */
+export function titleOf(nameInStack: string, definition?: Definition): string {
+  if (definition?.name) return definition.name;
+  if (definition?.handles) return `the ${definition.handles} handler`;
+  // Python's stacks use this name for code outside of functions.
+  if (nameInStack === "<module>") return "";
+  return nameInStack.replace(GO_CLOSURE, "a closure of $1");
+}
