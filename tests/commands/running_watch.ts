@@ -84,20 +84,23 @@ export function watchOnTerminal(
   }, ["script", "--quiet", "--command", command]);
   return {
     ...watch,
-    /** Waits for the end of a round, and returns the text on the screen. Only a command may be too wide. */
-    async screen(): Promise<string> {
+    /**
+     * Waits for the end of a round, and returns its rows. Only a command may be too wide.
+     *
+     * @param end Matches the round's last lines.
+     */
+    async output(end = /Short search: .*\r\n/): Promise<string[]> {
       await watch.until(/\[J/); // the code that clears the screen
-      const text = await watch.until(/Short search: .*\r\n/);
+      const text = await watch.until(end);
       const lines = text.split("\r\n").map((one) =>
         stripVTControlCharacters(one.split("\r").at(-1)!)
       );
-      const wrapped = lines.flatMap((line) => {
+      return lines.flatMap((line) => {
         if (line.length <= columns) return [line];
         // Gyre leaves a command whole, so that it can be copied. The terminal wraps it.
         assert(COMMAND.test(line), `too wide: ${line}`);
         return line.match(RegExp(`.{1,${columns}}`, "g"))!;
       });
-      return wrapped.slice(-rows).join("\n");
     },
     async [Symbol.asyncDispose]() {
       await watch.type("\x03").catch(() => {});

@@ -6,7 +6,6 @@ import { join } from "node:path";
 import process from "node:process";
 import { lackOfNative } from "../../lib/tools/process/native/open.ts";
 import { storedRuns } from "../../lib/tools/report/store/store.ts";
-import { CROWDED } from "../../lib/tools/search/programs/draw_run.ts";
 import { orElse } from "../../lib/util/or_else.ts";
 import { hasPermissions, test } from "../support/permissions.ts";
 import { inFolder } from "./folder.ts";
@@ -138,11 +137,14 @@ test({
     );
     await inFolder({ "deno.json": "{}", "echo.js": ECHO }, async (cwd) => {
       await using watch = startWatch(cwd, "test 1 --watch --time-limit 0.3");
-      match(await watch.until(IDLE), /in virtual time[^]*passed[^]*--date/);
+      match(
+        await watch.until(IDLE),
+        /in virtual time[^]*passed[^]* s in [\d.]+ s\./,
+      );
       save(join(cwd, "echo.js"), connecting);
       const text = await watch.until(IDLE);
       match(text, /so it runs in real time\.\nChallenge 1, echo: passed/);
-      doesNotMatch(text, /--date/);
+      doesNotMatch(text, /\d s in [\d.]+ s\./);
       match(await watch.until(LAST_LINE), /search: without a verdict/);
     });
   },
@@ -203,10 +205,9 @@ test({
 
       save(join(cwd, "echo.js"), nodeWith("{ eco: body.echo }"));
       match(
-        await watch.until(/Challenge 1/),
-        /Short search of 1: Seed \d+ fails.*'eco'/,
+        await watch.until(/What failed: .*\n/),
+        /Short search of 1: Seed \d+ fails.*'eco'[^]*search: failed\. Test: failed\.\nWhat failed: .*'eco'/,
       );
-      match(await watch.until(LAST_LINE), /search: failed\. Test: failed/);
       assertEquals(storedRuns(join(cwd, "store")).length, 2);
 
       save(join(cwd, "echo.js"), ECHO);
@@ -218,23 +219,4 @@ test({
       doesNotMatch(text, /running in virtual time|the program for/);
       assertEquals(storedRuns(join(cwd, "store")).length, 1);
     }),
-});
-
-test({
-  name: "watch: a finding says if it has more clients than the test",
-  ignore: lacksVirtualTime,
-  fn: () =>
-    inFolder(
-      { "deno.json": "{}", "echo.js": nodeWith("{ echo: 0 }") },
-      async (cwd) => {
-        await using watch = startWatch(
-          cwd,
-          `test 1 --watch --seed ${CROWDED.firstSeed}`,
-        );
-        match(
-          await watch.until(/Details/),
-          /fails.*\n.*up to \d clients at once\. In the test, it serves 1/,
-        );
-      },
-    ),
 });

@@ -23,7 +23,7 @@ const WATCH = "--watch --time-limit 0.5";
 // A clone's first report builds the player, and the note on that would take a row of the screen.
 readAsset("player.txt");
 
-/** Each source, and a part of its screen. */
+/** Each source, and a part of its output. */
 const MISTAKES: [string, RegExp][] = [
   [
     CORRECT.replace('"txn_ok", "in_reply_to"', '"txn_ok", "reply_to"'),
@@ -35,31 +35,43 @@ const MISTAKES: [string, RegExp][] = [
   ],
 ];
 
-for (const size of [{ columns: 80, rows: 24 }, { columns: 100, rows: 30 }]) {
-  Deno.test(`both verdicts and the lines stay on a screen of ${size.columns} × ${size.rows}`, () =>
-    inFolder(PROJECT, async (cwd) => {
+/** Matches the end of a round that has failed. Its last row ends with the colour. */
+// deno-lint-ignore no-control-regex
+const FAILED_END = /What failed: [^]*?[.)\]](\x1b\[\d*m)?\r\n/;
+
+Deno.test("a round doesn't depend on the terminal's height, and its last 24 rows stand alone", () =>
+  inFolder(PROJECT, async (cwd) => {
+    const heights: number[][] = [];
+    for (const rows of [10, 60]) {
+      save(join(cwd, MAIN), RACY);
+      const size = { columns: 80, rows };
       await using watch = watchOnTerminal(
         cwd,
         `test 6b ${WATCH} --seed 1`,
         size,
       );
       match(
-        await watch.screen(),
-        /^Short search of 6b: .*data race at\s+6b\/main.go[^]*← Data race[^]*^Challenge 6b[^]*search: failed\. Test: passed, with [^]*\.\n$/m,
+        (await watch.output(FAILED_END)).join("\n"),
+        /^Short search of 6b: .*data race at\s+6b\/main.go[^]*← Data race[^]*^Challenge 6b[^]*search: failed\. Test: passed, with .*\nWhat failed: n\d has a data race/m,
       );
+      const counts: number[] = [];
       for (const [source, part] of MISTAKES) {
         save(join(cwd, MAIN), source);
-        const screen = await watch.screen();
-        match(
-          screen,
-          /^Short search of 6b: Seed 1 fails[^]*^Challenge 6b.*failed/m,
-        );
-        match(screen, part);
+        const output = await watch.output(FAILED_END);
+        match(output.join("\n"), /^Short search of 6b: Seed 1 fails/m);
+        match(output.join("\n"), part);
+        match(output.slice(-24).join("\n"), / → n\d[^]*^What failed: /m);
+        counts.push(output.filter((row) => /^[ >]+\d+ \|/.test(row)).length);
       }
+      heights.push(counts);
       save(join(cwd, MAIN), `${CORRECT}\nfunc f() { x := 1 }\n`);
-      match(await watch.screen(), /^6b\/main.go:\d+:\d+: [^]*Test: not run/m);
-    }));
-}
+      match(
+        (await watch.output()).join("\n"),
+        /^6b\/main.go:\d+:\d+: [^]*Test: not run/m,
+      );
+    }
+    deepEqual(heights[0], heights[1]);
+  }));
 
 Deno.test("a finding doesn't blame the messages that a partition has lost by chance", () =>
   inFolder(PROJECT, async (cwd) => {
@@ -82,7 +94,8 @@ Deno.test("a finding doesn't blame the messages that a partition has lost by cha
 Deno.test("a save keeps the seed of a failure, and Enter changes it", () =>
   inFolder({ ...PROJECT, [MAIN]: MISTAKES[1]![0] }, async (cwd) => {
     await using watch = watchOnTerminal(cwd, `test 6b ${WATCH}`);
-    const nextSeed = async () => /Seed \d+/.exec(await watch.screen())![0];
+    const nextSeed = async () =>
+      /Seed \d+/.exec((await watch.output()).join())![0];
     const first = await nextSeed();
     save(join(cwd, "other.go"), "package other");
     deepEqual(await nextSeed(), first);
@@ -94,7 +107,7 @@ Deno.test("a finding fails its row, and a changed row runs before it", () =>
   inFolder({ ...PROJECT, "6a/main.go": CORRECT }, async (cwd) => {
     await using watch = startWatch(cwd, `test 6b 6a ${WATCH} --seed 1`);
     match(
-      await watch.until(LAST_LINE),
+      await watch.until(/What failed in 6b: .*\n/),
       /^6b .*failed the short search[^]*search: 1 failed\. Test: 2 passed/m,
     );
     save(join(cwd, "6a/main.go"), `${CORRECT}\n`);

@@ -11,7 +11,7 @@ import type {
 import { runAndPrint } from "../../lib/commands/shared/challenges/run_one.ts";
 import { eventsIn } from "../../lib/commands/shared/round/round.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
-import { lastLine } from "../../lib/commands/test/watch/last_line.ts";
+import { failureLine } from "../../lib/commands/test/watch/last_line.ts";
 import { resultWith, storedIn } from "../support/results.ts";
 import { plainEnding } from "../../lib/tools/diagnosis/analysis/ending.ts";
 import type { Story } from "../../lib/tools/diagnosis/story/story.ts";
@@ -128,11 +128,8 @@ test("watch: only a failure of another kind pushes the search's finding off the 
 test("watch: it learns of a failure before the search for lines, and its last line has the final problem", async () => {
   const journal = join(temporaryFolder(), "journal");
   const line = () =>
-    lastLine(
-      eventsIn(journal).filter((e) => e.kind === "result"),
-      (text) => text,
-    );
-  let early = "";
+    failureLine(eventsIn(journal).filter((e) => e.kind === "result"));
+  let early: string | undefined;
   await printed(FAILED, {}, undefined, {
     round: { journal },
     run(_: null, { printOpening, stored }: RunContext) {
@@ -143,7 +140,23 @@ test("watch: it learns of a failure before the search for lines, and its last li
     },
   });
   assertEquals([early, line()], [
-    "Short search: not run. Test: failed. a value is lost",
-    "Short search: not run. Test: failed. n0 exited. boom",
+    "What failed: a value is lost",
+    "What failed: n0 exited. boom",
+  ]);
+});
+
+Deno.test("watch: the last line prefers the search's finding, and names the row of a table", () => {
+  const ending = FAILED.ending;
+  const step = (step: "search" | "test", name: string, problem?: string) =>
+    ({ kind: "result", step, name, ending, problem }) as const;
+  const results = [
+    step("test", "1"),
+    step("test", "2", "a"),
+    step("search", "4", "b"),
+  ];
+  assertEquals([1, 2, 3].map((count) => failureLine(results.slice(0, count))), [
+    undefined,
+    "What failed in 2: a",
+    "What failed in 4: b",
   ]);
 });

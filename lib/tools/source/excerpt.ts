@@ -6,7 +6,7 @@ import type { OutlinedSource } from "./sources.ts";
 import { isWithin, type Span } from "./span.ts";
 
 /** A function with more lines than this is folded. */
-const MAX_WHOLE_LINES = 60;
+export const MAX_WHOLE_LINES = 60;
 /** The lines that stay around a mark in a folded function. Those before it lead up to it. */
 const AROUND_MARK = { before: 20, after: 10 };
 
@@ -72,7 +72,7 @@ export class Excerpt {
     });
   }
 
-  /** Keeps the start of a long part, and adds the lines that open the blocks around it, such as its `case`. */
+  /** Adds the lines that open the blocks around a part, such as its `case`. */
   #withOpeners(part: readonly number[]): number[] {
     const { outline } = this.#source.functions;
     const openers: number[] = [];
@@ -81,7 +81,7 @@ export class Excerpt {
       line = outline.parent(line);
       openers.push(line);
     }
-    return [...openers, ...part.slice(0, MAX_WHOLE_LINES)];
+    return [...openers, ...part];
   }
 }
 

@@ -6,7 +6,12 @@
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { Block } from "../diagnosis/analysis/source_lines.ts";
 import type { SourceMark } from "../diagnosis/story/story.ts";
-import { Excerpt, type QuotedFile, titleOf } from "./excerpt.ts";
+import {
+  Excerpt,
+  MAX_WHOLE_LINES,
+  type QuotedFile,
+  titleOf,
+} from "./excerpt.ts";
 import type { Quote } from "./quote.ts";
 import type { Quotable, Sources } from "./sources.ts";
 
@@ -78,11 +83,12 @@ class Selection {
     this.#show(excerpt, mark, this.#fits(lines) ? lines : [mark.line]);
   }
 
-  /** Shows the function of a block if the limit allows. */
+  /** Shows the function of a block, or the start of a long one, if the limit allows. */
   addBlock(block: Block): void {
     const excerpt = this.#excerptAt(block);
     if (excerpt === undefined) return;
-    const lines = excerpt.missingOf({ from: block.line, to: block.lastLine });
+    const all = excerpt.missingOf({ from: block.line, to: block.lastLine });
+    const lines = this.#fits(all) ? all : all.slice(0, MAX_WHOLE_LINES);
     if (this.#fits(lines)) this.#show(excerpt, block, lines);
   }
 

@@ -26,7 +26,7 @@ STORE, EXTRA = "seq-kv", {} if "PLAIN" in os.environ else {"format": 1}
 
 def handle(src, body):
     while True:
-        # Bug (not named): seq-kv may return an old value.
+        # Bug (quoted): seq-kv may return an old value.
         reply = yield dict(type="read", key="counter")
         old = reply.get("value", {"sum": 0, **EXTRA})
         if body["type"] == "read":

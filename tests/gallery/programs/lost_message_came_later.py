@@ -14,7 +14,7 @@ def repeat():
     while True:
         time.sleep(1)
         for (peer, number), amount in list(unconfirmed.items()):
-            # Bug (not named): every third share is never repeated.
+            # Bug (quoted): every third share is never repeated.
             if number % 3 != 2:
                 send(peer, type="share", number=number, amount=amount)
 

@@ -18,7 +18,7 @@ def remember(value):
 
 
 def flush():
-    # Bug (not named): there is no loop around this.
+    # Bug (quoted): there is no loop around this.
     time.sleep(0.01)
     while fresh:
         value = fresh.pop()

@@ -90,10 +90,11 @@ Deno.test("quotes: a mark without source keeps its rank", () => {
 Deno.test("quotes: only a function of more than 60 lines is folded", () => {
   assertEquals(shown([mark(40)], [], functionsOf(60)), ["f0: 1-60"]);
   assertEquals(shown([mark(40)], [], functionsOf(61)), ["f0: 1⋯ 20-50⋯"]);
-  assertEquals(shown([], [block(1, 90)], functionsOf(90)), ["f0: 1-60⋯"]);
-  assertEquals(shown([mark(80)], [block(1, 90)], functionsOf(90)), [
-    "f0: 1-90",
-  ]);
+});
+
+Deno.test("quotes: a long block is cut only if it exceeds the limit", () => {
+  assertEquals(shown([], [block(1, 150)], functionsOf(150)), ["f0: 1-150"]);
+  assertEquals(shown([], [block(1, 151)], functionsOf(151)), ["f0: 1-60⋯"]);
 });
 
 Deno.test("quotes: a branch of a long function keeps the lines that lead into it", () => {

@@ -1,4 +1,4 @@
-/** The last line of a round, with the results of the search and of the test. */
+/** The last lines of a round: the results of the search and of the test, and what failed. */
 import {
   type Ending,
   type Grade,
@@ -22,22 +22,30 @@ const NO_PASS_WORDS = {
   "without a verdict": "unknown",
 } as const satisfies Record<string, Grade>;
 
-/**
- * Returns a line such as "Short search: passed. Test: failed. n0 crashed." For a table,
- * it has counts, and names the first row that failed.
- */
+/** Returns a line such as "Short search: passed. Test: failed." For a table, it has counts. */
 export function lastLine(results: readonly StepResult[], paint: Paint): string {
-  const isTable = new Set(results.map(({ name }) => name)).size > 1;
-  const searches = latestByName(results, "search");
-  const tests = latestByName(results, "test");
-  const describe = (ofStep: readonly StepResult[]) =>
-    listParts(ofStep, isTable).map(([text, shade]) => paint(text, shade))
-      .join(", ");
-  const line = `Short search: ${describe(searches)}. Test: ${describe(tests)}.`;
-  const failure = [...searches, ...tests].find(({ problem }) => problem);
-  if (failure === undefined) return line;
-  const row = isTable ? `${failure.name}: ` : "";
-  return `${line} ${paint(`${row}${failure.problem}`, "invalid")}`;
+  const describe = (step: StepResult["step"]) => {
+    const parts = listParts(latestByName(results, step), hasRows(results));
+    return parts.map(([text, shade]) => paint(text, shade)).join(", ");
+  };
+  return `Short search: ${describe("search")}. Test: ${describe("test")}.`;
+}
+
+/** Describes the first failure of a round, if it has one. */
+export function failureLine(
+  results: readonly StepResult[],
+): string | undefined {
+  const failure = [
+    ...latestByName(results, "search"),
+    ...latestByName(results, "test"),
+  ].find(({ problem }) => problem);
+  if (failure === undefined) return undefined;
+  const row = hasRows(results) ? ` in ${failure.name}` : "";
+  return `What failed${row}: ${failure.problem}`;
+}
+
+function hasRows(results: readonly StepResult[]): boolean {
+  return new Set(results.map(({ name }) => name)).size > 1;
 }
 
 /** Keeps a step's last result of each name, because a round may record a row several times. */

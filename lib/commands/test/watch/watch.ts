@@ -7,6 +7,7 @@ import {
   createRunFolder,
   removeRunFolder,
 } from "../../../tools/process/run_folder.ts";
+import { sentenceRows } from "../../../tools/report/story/style.ts";
 import { paintFor } from "../../../tools/report/terminal/verdict_colour.ts";
 import {
   interruptibly,
@@ -29,7 +30,7 @@ import { clearScreen, measureScreen } from "../../shared/round/screen.ts";
 import { TEST, type TestValues } from "../../shared/test_options/flags.ts";
 import { randomSeed } from "../../shared/test_options/options.ts";
 import { onEnter } from "./enter.ts";
-import { lastLine } from "./last_line.ts";
+import { failureLine, lastLine } from "./last_line.ts";
 import { Memory } from "./memory.ts";
 import { RoundProcess } from "./round_process.ts";
 import { Sources } from "./sources.ts";
@@ -200,7 +201,14 @@ class Watch {
     const files = plural(this.#sources.count, "file");
     const keys = `${hasKeyboard ? "Enter runs again. " : ""}Ctrl-C ends this.`;
     const status = paint(`${TEST.name}: watching ${files}. ${keys}`, "soft");
-    console.error(`${status}\n${lastLine(results, paint)}`);
+    const failure = failureLine(results);
+    const width = { columns: measureScreen()?.columns };
+    const failureRows = failure ? sentenceRows(failure, width) : [];
+    console.error([
+      status,
+      lastLine(results, paint),
+      ...failureRows.map((row) => paint(row, "invalid")),
+    ].join("\n"));
   }
 }
 
