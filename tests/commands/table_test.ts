@@ -139,35 +139,11 @@ Deno.test("table: a terminal gets merged empty rows, colours and totals", () => 
   );
 });
 
-Deno.test("table: long details lose their middle only if that saves a line", () => {
-  const section = (lines: string[]) =>
-    textOf([row("1", "invalid", lines)], SHORT).slice(3);
-  assertEquals(section(numbered(17)), ["invalid", ...numbered(17)]);
-  assertEquals(section(numbered(18)), [
-    "invalid",
-    "line 1",
-    "line 2",
-    "line 3",
-    "line 4",
-    "line 5",
-    "  … 3 more lines",
-    "line 9",
-    "line 10",
-    "line 11",
-    "line 12",
-    "line 13",
-    "line 14",
-    "line 15",
-    "line 16",
-    "line 17",
-    "line 18",
-    "",
-    "For the details of 1: gyre show t",
-  ]);
-  assertEquals(section(["", ...numbered(17)]).slice(0, -2), [
-    "invalid",
-    ...numbered(17),
-  ]);
+Deno.test("table: the first failure is shown whole, however long it is", () => {
+  assertEquals(
+    textOf([row("1", "invalid", numbered(200))], SHORT).slice(3),
+    ["invalid", ...numbered(200)],
+  );
 });
 
 Deno.test("table: without a stored copy, nothing is cut or left out", () => {

@@ -167,6 +167,37 @@ Deno.test({
       },
     );
 
+    await t.step(
+      "a phone has the diagram before the code, and a row each for expected and found",
+      async () => {
+        await using page = await open(report, { viewport: PHONE });
+        const parts = [
+          page.getByText("Expected", { exact: true }),
+          page.getByText("every message must reach").first(),
+          page.getByText("Found", { exact: true }),
+          page.locator("#messages"),
+          page.locator("#code"),
+        ];
+        let bottom = 0;
+        for (const part of parts) {
+          const { y, height } = (await part.boundingBox())!;
+          assert(y >= bottom - 1, await part.innerText());
+          bottom = part === parts[0] ? y : y + height;
+        }
+      },
+    );
+
+    await t.step(
+      "the pane scrolls to the mark of a long function",
+      async () => {
+        const filler = '<div class="line"><code>x</code></div>'.repeat(60);
+        const long = report.replace("</figcaption>", `$&${filler}`);
+        await using page = await open(long);
+        const { y } = (await page.locator(".remark").first().boundingBox())!;
+        assert(y > 0 && y < LAPTOP.height, `${y} px`);
+      },
+    );
+
     await t.step("it is accessible in both themes", async () => {
       for (const colorScheme of ["light", "dark"] as const) {
         await using page = await open(report, { colorScheme });

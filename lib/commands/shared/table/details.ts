@@ -6,7 +6,6 @@ import {
 import { groupBy } from "../../../util/group_by.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
-import { plural } from "../../../util/plural.ts";
 import {
   type EndedRow,
   hasValidTest,
@@ -18,10 +17,6 @@ import { linesAfterPass } from "../suggestions/next_steps.ts";
 import { describeRow } from "./row_details.ts";
 import { withLabels } from "./row_labels.ts";
 
-/** The number of lines that longer details keep at their start and at their end. */
-const KEPT_LINES = { first: 6, last: 10 };
-/** Leaving out fewer lines than this is not worth the line that says so. */
-const MIN_OMITTED_LINES = 3;
 /** The sections follow the outcomes of their rows in this order. */
 const SECTION_ORDER: readonly RowOutcome[] = ["failed", "open", "passed"];
 
@@ -60,9 +55,7 @@ export function tableDetails(
 
   const shown = chooseSections(sections);
   const abridged = findAbridgedRows(rows, shown, gyre, columns);
-  const lines = shown.map((section) =>
-    formatSection({ ...section, text: omitMiddle(section.text) })
-  );
+  const lines = shown.map(formatSection);
   if (abridged.length === 0) return { lines, isShort: true };
 
   const command = storeDetails();
@@ -80,10 +73,9 @@ function findAbridgedRows(
   gyre: string | undefined,
   columns: number,
 ): EndedRow[] {
-  const shownInFull = shown.filter(({ text }) => omitMiddle(text) === text)
-    .flatMap((section) => section.rows);
+  const shownRows = shown.flatMap((section) => section.rows);
   return withLabels(rows, columns).filter(({ row, label }) => {
-    if (row.isPrinted || shownInFull.includes(row)) return false;
+    if (row.isPrinted || shownRows.includes(row)) return false;
     const isCut = label.length + summaryOfRow(row).length > columns;
     return isCut || describeRow(row, gyre).length > 0;
   }).map(({ row }) => row);
@@ -132,20 +124,6 @@ function awaitsSetUp({ untestedReason, result }: EndedRow): boolean {
 function formatSection({ text, rows }: Section): string {
   const ids = rows.map(({ id }) => id).join(", ");
   return `\n== ${ids}\n${text}`;
-}
-
-/** Shortens a long text to its first and last lines. */
-function omitMiddle(text: string): string {
-  const countExtra = ({ length }: readonly string[]) =>
-    length - KEPT_LINES.first - KEPT_LINES.last;
-  if (countExtra(text.split("\n")) < MIN_OMITTED_LINES) return text;
-  // A failure's story often fits without the blank lines between its parts.
-  const lines = text.split("\n").filter((line) => line !== "");
-  const extra = countExtra(lines);
-  if (extra >= MIN_OMITTED_LINES) {
-    lines.splice(KEPT_LINES.first, extra, `  … ${plural(extra, "more line")}`);
-  }
-  return lines.join("\n");
 }
 
 /** Returns the last lines of abridged details: what the passes did not check, and the command that prints the rest. */
