@@ -132,9 +132,9 @@ Deno.test("layout: only --verbose shows optional events and the lists of notes",
     remarks: [note("Hint", "Three.", { rows: ["One."], list: ["races"] })],
   });
   assertEquals(lines(run).filter(Boolean), [
-    "Also: Two races. --verbose lists them.",
+    "Also: Two races. --verbose lists them all.",
     "Hint: Three.",
-    "  One. --verbose lists them.",
+    "  One. --verbose lists them all.",
   ]);
   assertEquals(lines(run, VERBOSE).filter(Boolean), [
     "    0.000 s  idle",

@@ -8,7 +8,10 @@ import {
   atVerbosity,
   statementLines,
 } from "../../../tools/diagnosis/words/note.ts";
-import { storyLines } from "../../../tools/report/story/story.ts";
+import {
+  secondVerdict,
+  storyLines,
+} from "../../../tools/report/story/story.ts";
 import { sentenceRows, type Style } from "../../../tools/report/story/style.ts";
 import {
   type CommandResult,
@@ -64,10 +67,8 @@ export function closingRows(
       : [];
   }
   if (omitsLine) return [];
-  const line = story.repeatHeadline
-    ? `${story.repeatHeadline.line} (in a second run)`
-    : story.headline.line;
-  return verdictRows(withWarning(`${line}.`, result.ending), result, style);
+  const [line = `${story.headline.line}.`] = secondVerdict(result.json);
+  return verdictRows(withWarning(line, result.ending), result, style);
 }
 
 function verdictRows(

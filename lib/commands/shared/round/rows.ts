@@ -5,7 +5,7 @@ import { record, recordResult, type Round } from "./round.ts";
 
 /**
  * Searches for failures, row by row. It stops at the first failure that it finds, because
- * the screen has room for only one. It sets that row's `finding`, and updates `tasks`.
+ * a second one would push it off the screen. It sets that row's `finding`, and updates `tasks`.
  */
 export async function searchRows<Options>(
   rows: readonly Row[],

@@ -81,7 +81,7 @@ export function separateRacesNote(races: Readonly<NonEmpty<Race>>): Note {
     return { ...note, text: `${example}, which may be a separate bug. ${fix}` };
   }
   const text =
-    `${example}. ${fix} Gyre found ${races.length} data races, which may be separate bugs.`;
+    `Gyre found ${races.length} data races, which may be separate bugs. For example, ${example}. ${fix}`;
   return { ...note, text, list: raceLines({ races }) };
 }
 

@@ -123,7 +123,7 @@ export function withList({ list, ...note }: Note): Note {
 
 function pointToList(note: Note): Note {
   const { text, rows = [] } = note;
-  const pointer = "--verbose lists them.";
+  const pointer = "--verbose lists them all.";
   return rows.length > 0
     ? { ...note, rows: rows.with(-1, `${rows.at(-1)} ${pointer}`) }
     : { ...note, text: `${text} ${pointer}` };

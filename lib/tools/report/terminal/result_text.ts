@@ -5,7 +5,7 @@ import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { withWarning } from "../../diagnosis/words/ending_words.ts";
 import { atVerbosity, statementLines } from "../../diagnosis/words/note.ts";
 import { listOpeningLines } from "../story/opening.ts";
-import { storyLines } from "../story/story.ts";
+import { secondVerdict, storyLines } from "../story/story.ts";
 import { BRIEF } from "../story/style.ts";
 import {
   type CommandResult,
@@ -52,7 +52,10 @@ export function resultText(
   const [verdict, ...rest] = statementLines(opening, sameErrorAs);
   if (verdict === undefined) return [];
   const story = shown.kind === "run"
-    ? storyLines(shown.json, { ...BRIEF, isVerbose, sameErrorAs })
+    ? [
+      ...storyLines(shown.json, { ...BRIEF, isVerbose, sameErrorAs }),
+      ...secondVerdict(shown.json),
+    ]
     : [];
   const preface = searchOf(shown)?.preface ?? [];
   return [...preface, withWarning(verdict, shown.ending), ...rest, ...story];

@@ -286,21 +286,16 @@ export const COMMAND = {
           hasFlag(run, "sim") && problem !== run.story.problems.headline,
       ),
       says(
-        "Two accesses in {node} are a data race, in seed {count}:",
-        (run, { node }) => hasFlag(run, "sim") && run.nodes.includes(node),
-      ),
-      says(
-        "  {file}:{count}  {call} <read|write>",
-        (run, { file, count }) =>
-          hasFlag(run, "sim") && hasSourceLine(run, file, +count),
-      ),
-      says(
         "No other check failed in {count} seeds",
         (run) => hasFlag(run, "sim") && /data race/i.test(allLogs(run)),
       ),
       says(
         "A smaller run may exist: --shrink-seconds allows more time",
         (run) => hasFlag(run, "sim") && run.operations.length > 0,
+      ),
+      says(
+        "The error may need a switch between threads. --verbose tests that, which takes longer",
+        (run) => hasFlag(run, "sim") && !run.results.threadSwitch,
       ),
       says(
         "Gyre ran out of time while it tested whether the failure needs a thread switch",

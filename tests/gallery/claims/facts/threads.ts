@@ -83,6 +83,23 @@ function hasAnyRace(run: Run): boolean {
   return run.nodes.some((node) => hasRace(run, node));
 }
 
+function countRaces(run: Run): number {
+  return run.nodes.flatMap((node) =>
+    logOf(run, node).match(/WARNING.*data race/gi) ?? []
+  ).length;
+}
+
+/** Whether the log has the race that a note names. */
+function hasExample(
+  run: Run,
+  { node, places }: Record<"node" | "places", string>,
+  claim: Claim,
+): boolean {
+  return hasRace(run, node) &&
+    places.split(" and ").every((one) => logOf(run, node).includes(one)) &&
+    (!claim.rows?.length || hasTrueRows(run, claim));
+}
+
 /** Whether the stack of a read or a write in a detector's report has a place. */
 function hasAccess(
   run: Run,
@@ -395,17 +412,22 @@ export const THREADS = {
           hasAnyRace(run) && (!claim.rows?.length || hasTrueRows(run, claim)),
       ),
       says(
-        "the first run had a data race, which may be a separate bug",
-        (run, _, claim) => hasTrueRows(run, claim),
+        "{node} has a data race[ at {places}], which may be a separate bug",
+        hasExample,
       ),
       says(
-        "{node} has a data race[ at {places}], which may be a separate bug",
-        (run, { node, places }, claim) =>
-          hasRace(run, node) &&
-          places.split(" and ").every((one) =>
-            logOf(run, node).includes(one)
-          ) &&
-          (!claim.rows?.length || hasTrueRows(run, claim)),
+        "Gyre found {count} data races, which may be separate bugs. For example, {node} has a data race[ at {places}]",
+        (run, parts, claim) =>
+          countRaces(run) >= +parts.count && hasExample(run, parts, claim),
+      ),
+      says(
+        "Gyre found {count} more data race[s]",
+        (run, { count }) => countRaces(run) > +count,
+      ),
+      // The logs of other seeds are not stored.
+      says(
+        "[Gyre found {count2} data races, which may be separate bugs. For example, ]{node} has a data race[ at {places}], in seed {count}[, which may be a separate bug]",
+        (run, { node }) => hasFlag(run, "sim") && run.nodes.includes(node),
       ),
       says(
         "Two accesses in {node} are a data race:",

@@ -188,7 +188,7 @@ Deno.test("data race: beside another failure, only the first is marked, and none
   ]);
   assertEquals(
     note?.text,
-    "n0 has a data race at main.go:1 and main.go:2. Fix: hold the same mutex at both accesses. Gyre found 2 data races, which may be separate bugs.",
+    "Gyre found 2 data races, which may be separate bugs. For example, n0 has a data race at main.go:1 and main.go:2. Fix: hold the same mutex at both accesses.",
   );
   assertEquals(places.map(({ tone, brief, text }) => [tone, brief, text]), [
     ["related", "Data race 1: a write", "The earlier access in n0: a write"],
