@@ -83,7 +83,7 @@ export function earlyFailureLines({ seed, result }: Played): string[] {
     `Seed ${seed} fails: ${problemText(result)}.`,
     ...statementLines(notes),
     ...place ? [`  ${fileAndLine(place)}  ${code}`.trimEnd()] : [],
-    "The full report follows.",
+    "Gyre is still working on the report.",
   ];
 }
 

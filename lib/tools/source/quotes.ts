@@ -83,13 +83,21 @@ class Selection {
     this.#show(excerpt, mark, this.#fits(lines) ? lines : [mark.line]);
   }
 
-  /** Shows the function of a block, or the start of a long one, if the limit allows. */
+  /**
+   * Shows the function of a block if the limit allows. If a long one exceeds
+   * the limit, its start and the lines around its marks may still fit.
+   */
   addBlock(block: Block): void {
     const excerpt = this.#excerptAt(block);
     if (excerpt === undefined) return;
-    const all = excerpt.missingOf({ from: block.line, to: block.lastLine });
-    const lines = this.#fits(all) ? all : all.slice(0, MAX_WHOLE_LINES);
-    if (this.#fits(lines)) this.#show(excerpt, block, lines);
+    const whole = excerpt.missingOf({ from: block.line, to: block.lastLine });
+    const start = whole.slice(0, MAX_WHOLE_LINES);
+    const aroundMarks = this.#marks
+      .filter((mark) => this.#excerptAt(mark) === excerpt)
+      .flatMap(({ line = 0 }) => excerpt.missingAround(line));
+    const folded = [...new Set([...start, ...aroundMarks])];
+    const lines = [whole, folded, start].find((lines) => this.#fits(lines));
+    if (lines) this.#show(excerpt, block, lines);
   }
 
   quotes(): Quote[] {

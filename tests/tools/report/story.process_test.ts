@@ -63,7 +63,7 @@ test("story: after a repeat with other messages, the terminal and the report hav
   const problems = { ...repeat.problems, headline: "more" };
   const other = { ...repeat, problems };
   const text = textOf(first.tested, { ...found, other });
-  match(text, /\nChallenge 3c.* More \(in a second run\)\.$/);
+  match(text, /\nInvalid: more \(in a second run\)\.$/);
   const html = await reportOf(first.tested, { found: { ...found, other } });
   match(html, /The rest describes a second run/);
   for (const rows of [text, rowsOf(html).join()]) {

@@ -202,7 +202,7 @@ async function announcements(
 }
 
 Deno.test("a failure is announced before it is shrunk, with its error and its line", async () => {
-  const end = ["  a.py:7", "The full report follows.", "shrinks"];
+  const end = ["  a.py:7", "Gyre is still working on the report.", "shrinks"];
   assertEquals(await announcements(() => withError()), [
     "Seed 1 fails: a thread of n0 died of KeyError: 1.",
     ...end,

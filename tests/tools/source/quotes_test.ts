@@ -92,9 +92,17 @@ Deno.test("quotes: only a function of more than 60 lines is folded", () => {
   assertEquals(shown([mark(40)], [], functionsOf(61)), ["f0: 1⋯ 20-50⋯"]);
 });
 
-Deno.test("quotes: a long block is cut only if it exceeds the limit", () => {
+Deno.test("quotes: a long block is cut only if it exceeds the limit, and then keeps its marks", () => {
   assertEquals(shown([], [block(1, 150)], functionsOf(150)), ["f0: 1-150"]);
   assertEquals(shown([], [block(1, 151)], functionsOf(151)), ["f0: 1-60⋯"]);
+  const sentAt = (...lines: number[]) =>
+    shown(
+      lines.map((line) => mark(line, { isInTimeline: true })),
+      [block(1, 300)],
+      functionsOf(300, 9),
+    );
+  assertEquals(sentAt(200, 305), ["f0: 1-60⋯ 180-210⋯"]);
+  assertEquals(sentAt(100, 150, 200), ["f0: 1-60⋯"]);
 });
 
 Deno.test("quotes: a branch of a long function keeps the lines that lead into it", () => {

@@ -66,8 +66,8 @@ export function problemOf(result: CommandResult): string {
   const shown = verdictOf(result);
   if (shown.kind !== "run") return shown.summary;
   const { story } = shown.json.diagnosis;
-  const { heading, error } = story.repeatHeadline ?? story.headline;
-  return error ? `${heading} ${error}` : heading;
+  const { heading, rest, error } = story.repeatHeadline ?? story.headline;
+  return [heading, rest, error].filter(Boolean).join(" ");
 }
 
 /**
