@@ -1,7 +1,14 @@
 /** One run of `gyre leaks` or `gyre sim`, with a made-up experiment or engine. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import process from "node:process";
+import { match } from "node:assert/strict";
+import {
+  assert,
+  assertEquals,
+  assertRejects,
+  assertStringIncludes,
+} from "@std/assert";
 import { LEAKS } from "../../lib/commands/leaks/flags.ts";
 import { prepareExperiment } from "../../lib/commands/leaks/prepare.ts";
 import { runExperiment } from "../../lib/commands/leaks/run.ts";
@@ -26,7 +33,8 @@ import { UsageError } from "../../lib/util/command_line.ts";
 import { quoted } from "../../lib/util/shell.ts";
 import { runMain } from "../support/run_script.ts";
 import { stopClock } from "../support/stopped_clock.ts";
-import { posixTest } from "../tools/languages/fakes.ts";
+import { replaced } from "../support/replaced.ts";
+import { folderWith, posixTest } from "../tools/languages/fakes.ts";
 import { fakeMachine } from "../tools/runner/fake_machine.ts";
 import {
   ECHO,
@@ -348,3 +356,67 @@ posixTest("leaks: each sample updates the progress line", async () => {
   }, { progress: (text) => shown.push(text) });
   assertEquals(shown, ["Starting the nodes", progressText(SAMPLE)]);
 });
+
+/** Searches with a program whose replies are wrong, in a temporary folder. */
+async function failingSearch(flags: string, changes = {}, onRun = () => {}) {
+  using _computer = fakeComputer();
+  const folder = folderWith();
+  using _cwd = replaced(process, { cwd: () => folder });
+  const request = requestOf(SIM, `1 --ops 1 ${flags}`);
+  const command = simCommand("gyre sim");
+  const { options } = await command.prepare(request, fakeWorkshop().workshop);
+  const engine = new ProgramEngine(
+    readProgramSearch(request).space,
+    (run, demands) => {
+      onRun();
+      return playRun(run, demands, fakeMachine(() => () => ({ echo: 0 })));
+    },
+  );
+  const notes: string[] = [];
+  const result = await command.run({
+    ...options,
+    plan: { ...options.plan, ...changes },
+    workers: { size: 1, end() {} },
+    start: () => engine,
+  }, quietContext({ note: (line) => void notes.push(line) }));
+  assert(result.kind === "run");
+  return { notes, repeat: result.repeat ?? "", command: result.json.command };
+}
+
+posixTest(
+  "sim: Repeat has only the flags that matter, and the stored run has all",
+  async () => {
+    const optional = (line = "") =>
+      line.match(/--(date|shrink-seconds)/g) ?? [];
+    const flagsAfter = async (flags: string, changes = {}) => {
+      const { repeat, command } = await failingSearch(flags, changes);
+      return [repeat, command].map((line) => optional(line).join(" "));
+    };
+    const both = "--shrink-seconds --date";
+    const [short, stored] = await flagsAfter("--shrink-seconds 9 --ops 4");
+    assertEquals([short, stored], ["", both]);
+    assertEquals(await flagsAfter("--shrink-seconds 0 --date 2020-01-02"), [
+      both,
+      both,
+    ]);
+    assertEquals(
+      await flagsAfter("--shrink-seconds 0", { precedesTest: true }),
+      ["", both],
+    );
+  },
+);
+
+posixTest(
+  "sim: a failure is a note if the search goes on for long, and else only a verdict",
+  async () => {
+    using timers = heldTimers();
+    const quick = await failingSearch("--shrink-seconds 0");
+    assertEquals([quick.notes, timers.delays()], [[], []]);
+    const { notes } = await failingSearch(
+      "--shrink-seconds 0",
+      {},
+      timers.fire,
+    );
+    match(notes[0] ?? "", /^Seed 1 fails: /);
+  },
+);

@@ -31,7 +31,7 @@ Deno.test("overtaken: a stripped Go program gets the last lock of its race, in e
   match(stdout, LINES);
   match(
     stdout,
-    /a goroutine waits [\d.]+ ms at main\.go:19\n[^]*> 19 \| .*← Overtaken here/,
+    /> 19 \| .*← Overtaken here[^]*a goroutine waits [\d.]+ ms at main\.go:19\n/,
   );
   doesNotMatch(stdout, /Debug:/);
   match(

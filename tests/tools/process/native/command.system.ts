@@ -2,6 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { match, notEqual } from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { firstOfMonth } from "../../../../lib/tools/process/node_clock.ts";
 import { outcome } from "../../../support/outcome.ts";
 import { BUGS, programOf } from "../../../fixtures/bugs/bugs.ts";
 import { BIN, GYRE, run, TEST } from "../../../support/gyre.ts";
@@ -26,7 +27,7 @@ Deno.test("--virtual-time: Gyre's own node survives pauses and kills, and has a 
   match(log, /initialized as n0/);
 });
 
-Deno.test("--virtual-time: a node doesn't take a new file for an old one, and Repeat has the date", async () => {
+Deno.test("--virtual-time: a node doesn't take a new file for an old one, and Repeat needs no date", async () => {
   const file = Deno.makeTempFileSync();
   Deno.utimeSync(file, new Date(), new Date(Date.now() - 3_600_000));
   const node = `find ${file} -mtime +0 -delete; date -u +%F >&2; exec "$@"`;
@@ -35,7 +36,8 @@ Deno.test("--virtual-time: a node doesn't take a new file for an old one, and Re
     ["/bin/sh", "-c", node, "sh", ...GYRE, "echo"],
   );
   Deno.removeSync(file); // throws if the node has deleted it
-  match(stdout, RegExp(`Repeat: add --seed \\d+ --date ${log.slice(0, 10)},`));
+  assertEquals(log.slice(0, 10), firstOfMonth());
+  match(stdout, /Repeat: add --seed \d+,/);
 });
 
 Deno.test("--virtual-time: no process survives kill -9 of Gyre", async () => {
