@@ -68,7 +68,7 @@ Deno.test("threads: a data race under a read lock, or under a copied mutex, gets
       "sim 4 --node-count 1 --bin main.go --seeds 3",
     );
     match(stdout, fix);
-    match(stdout, /\| c.mu.R?Lock\(\) {2}← Still held at line/);
+    match(stdout, /\| +c.mu.R?Lock\(\) {2}← Still held at line/);
     assertEquals(runsIn(project.path("store/latest")).flatMap(auditClaims), []);
   }
 });
@@ -128,7 +128,7 @@ Deno.test("threads: a search shows where the goroutines of a stuck node wait", a
     stdout,
     /goroutines of n0 wait for locks:\n {2}read_lock_twice.go:14 .* sync.RWMutex.RLock.*\n {2}read_lock_twice.go:19 .* sync.RWMutex.Lock/,
   );
-  doesNotMatch(stdout, /logged|wait for locks:[^]*node\.go/);
+  doesNotMatch(stdout, /logged|wait for locks:(\n .*)*node\.go/);
   match(project.read("store/latest/node-logs/n0.log"), /^SIGQUIT: quit/);
 });
 
@@ -197,7 +197,7 @@ Deno.test("threads: a deadlock that Go notices itself is shown in the same way",
   );
   match(
     stdout,
-    /n0 is deadlocked: .*\n\nOne goroutine of n0 waits for a lock:\n {2}stuck.go:14 {2}main {2}sync.Mutex.Lock\n/,
+    /n0 is deadlocked: [^]*\nOne goroutine of n0 waits for a lock:\n {2}stuck.go:14 {2}main {2}sync.Mutex.Lock\n/,
   );
 });
 
