@@ -5,7 +5,7 @@ import { outcome } from "../support/outcome.ts";
 import { GYRE } from "../support/gyre.ts";
 import { type Entry, readEntry } from "./entry.ts";
 import { pickNames, readNames, WANTED } from "./selection.ts";
-import { assertBugNamed, folderFor, marksBug } from "./transcript.ts";
+import { assertBugNamed, folderFor } from "./transcript.ts";
 
 /** The runs mostly wait, so several share the machine. */
 const AT_ONCE = 6;
@@ -47,18 +47,10 @@ async function check(entry: Entry): Promise<void> {
     arg !== "--virtual-time" && arg !== "--date" && all[i - 1] !== "--date"
   );
   args.push(...OPTIONS[entry.name] ?? []);
-  const run = () =>
-    outcome([...GYRE, ...args], {
-      cwd: folderFor(entry, entry.source),
-      env: { GYRE_NATIVE: "off" },
-    });
-  let { stdout, stderr } = await run();
-  // A verdict in real time has other notes, such as that on a lack of CPU time,
-  // which take rows from the quoted code.
-  if (stdout.includes("Not shown:") && !marksBug(entry, stdout)) {
-    args.push("--verbose");
-    ({ stdout, stderr } = await run());
-  }
+  const { stdout, stderr } = await outcome([...GYRE, ...args], {
+    cwd: folderFor(entry, entry.source),
+    env: { GYRE_NATIVE: "off" },
+  });
   try {
     assertBugNamed(entry, stdout);
   } catch (cause) {

@@ -85,7 +85,7 @@ function excerptsOf(name: string, transcript: string): string[] {
 }
 
 /** Whether a transcript names or marks the line of the entry's bug. */
-export function marksBug({ name, bug }: Entry, transcript: string): boolean {
+function marksBug({ name, bug }: Entry, transcript: string): boolean {
   if (bug === undefined) return false;
   const markedLine = RegExp(`^  > +${bug.line} \\|`, "m");
   return RegExp(`${name}:${bug.line}\\b`).test(transcript) ||

@@ -112,6 +112,19 @@ posixTest(
 );
 
 posixTest(
+  "watch: a round ends with what failed, at the terminal's width",
+  async () => {
+    const problem = "word ".repeat(20).trim();
+    const events = [{ ...result("invalid"), problem }];
+    const log = await play(folderWith(), {}, [{ events, then: "Ctrl-C" }]);
+    assertEquals(log.slice(-4, -2), [
+      `! What failed:${" word".repeat(13)}`,
+      `!  ${" word".repeat(7)}`,
+    ]);
+  },
+);
+
+posixTest(
   "watch: the user's seed stays, and a cancelled round has no last line",
   async () => {
     const steps = ["Enter", "Ctrl-C"].map((then) => ({ then, isEarly: true }));

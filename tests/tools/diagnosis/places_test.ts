@@ -60,6 +60,12 @@ Deno.test("marks: an unreleased lock comes first, and then the deepest thread th
   );
 });
 
+Deno.test("marks: a stack that is no error's keeps only its innermost calls", () => {
+  const stack = [1, 2, 3, 4].map((line) => at(line));
+  const marks = stackMarks(stack, { kind: "runs", label: "Runs" });
+  assertEquals(marks.map(({ line }) => line), [1, 2, 3]);
+});
+
 Deno.test("marks: without lines, a caller leads to the name of its callee", () => {
   const stack = [{ name: "store" }, { name: "handle" }];
   const [, caller] = stackMarks(stack, { kind: "crash", label: "Crashed" });

@@ -31,12 +31,12 @@ for (const GYRE_NATIVE of ["on", "off"]) {
     assertEquals(code, 1);
     match(
       stdout,
-      /Cause: [^]*← lost[^]*\| +forward\(.*← Never ran\n[^]*\nDetails/,
+      /\| +forward\(.*← Never ran\n[^]*← lost[^]*\nCause: [^]*\nDetails/,
     );
     assertLostValue(project);
     // The node sends the time, which differs in the build that counts lines.
     assertEquals(
-      stdout.includes("The rest describes a repeat"),
+      stdout.includes("The rest describes a second run"),
       linesOf(project).fromOtherRun === "all",
     );
     await assertTrueSenders(project, 3);

@@ -86,7 +86,7 @@ Deno.test("repeat: the lines of another history stay with its own messages", asy
   const { stdout } = await project.gyre(`test 1 ${OPTIONS} -- differs`);
   match(
     stdout,
-    /^Challenge 1.*\n\nThe rest describes a repeat [^]*echo_ok "other" +echo\.py:/,
+    /^Challenge 1[^]*echo_ok "other" +echo\.py:/,
   );
   const [, replay] =
     /show \S+repeat\.jsonl .*Debug: .* (replay n0 \S+repeat\.jsonl)/

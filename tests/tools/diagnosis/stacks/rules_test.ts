@@ -211,25 +211,47 @@ Deno.test("data race: a single one needs no count, and shows its accesses only i
   assertEquals(unlined.evidence?.length, 4);
 });
 
-Deno.test("data race: those that are not marked, or not the first of a pass, are only counted", () => {
-  const races = (count: number) => Array(count).fill(race("n0"));
-  const counted = (count: number) =>
+Deno.test("data race: as the failure, the first four are marked, and the others are only counted", () => {
+  const notesOf = (count: number) =>
     storyWith({
       findings: [finding({ kind: "data-race" })],
-      races: races(count),
-    })
-      .notes.filter(({ list }) => list).map(({ text }) => text);
-  assertEquals([counted(4), counted(5)], [[], [
-    "Gyre found 1 more data race.",
-  ]]);
-  const hints = (count: number) =>
-    DATA_RACE.mistakes!({ races: races(count) } as never)
-      .map(({ rows, list }) => [rows?.at(-1), list?.length]);
-  assertEquals([hints(0), hints(1), hints(3)], [
+      races: Array(count).fill(race("n0")),
+    }).notes;
+  const [cause, fix, rest] = notesOf(5);
+  assertEquals([cause?.evidence, fix?.text], [
     [],
-    [["The log of n0 has their stacks.", undefined]],
-    [["Gyre found 2 more data races.", 8]],
+    "hold the same mutex at both accesses.",
   ]);
+  assertEquals(rest, {
+    kind: "data-race",
+    text: "Gyre found 1 more data race.",
+    list: raceLines({ races: [race("n0")] }),
+  });
+  assertEquals(notesOf(4).length, 2);
+});
+
+Deno.test("data race: a pass describes the first, and counts the others", () => {
+  const hints = (...nodes: string[]) =>
+    DATA_RACE.mistakes!({ races: nodes.map((node) => race(node)) } as never);
+  const [text, ...rows] = raceLines({ races: [race("n0")] }, "");
+  const first = { label: "Hint", kind: "data-race", text, rows };
+  assertEquals<unknown>([hints(), hints("n0")], [[], [first]]);
+  assertEquals<unknown>(hints("n0", "n1"), [{
+    ...first,
+    rows: [...rows, "Gyre found 1 more data race."],
+    list: raceLines({ races: [race("n1")] }),
+  }]);
+});
+
+Deno.test("data race: the terminal names those of a failed run, if the story is about its repeat", () => {
+  const races = [race("n0")] as const;
+  const caveats = (outcome: string) =>
+    DATA_RACE.caveats!({ result: {}, first: { outcome, races } } as never, []);
+  assertEquals(caveats("invalid"), [{
+    ...separateRacesNote(races),
+    only: "terminal",
+  }]);
+  assertEquals(caveats("valid"), []);
 });
 
 Deno.test("data race: as the problem itself, it is the cause, and shows the locks that were held", () => {
