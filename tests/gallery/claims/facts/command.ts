@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Lack } from "../../../../lib/tools/diagnosis/analysis/source_lines.ts";
-import { codeAt, type Facts, parse, says } from "../fact.ts";
+import { type Facts, parse, says } from "../fact.ts";
 import {
   allLogs,
   asked,
@@ -59,13 +59,6 @@ function hasLines({ story }: Run): boolean {
   const senders = story.arrows.flatMap((arrow) => arrow.senders);
   return [...story.places, ...story.functions, ...senders].some(({ line }) =>
     line
-  );
-}
-
-/** Whether the story quotes a file of this name, and that file has the line. */
-function hasSourceLine(run: Run, name: string, line: number): boolean {
-  return run.story.places.some((place) =>
-    place.file?.endsWith(name) && codeAt({ ...place, line }, run) !== ""
   );
 }
 

@@ -427,7 +427,7 @@ export const THREADS = {
       // The logs of other seeds are not stored.
       says(
         "[Gyre found {count2} data races, which may be separate bugs. For example, ]{node} has a data race[ at {places}], in seed {count}[, which may be a separate bug]",
-        (run, { node }) => hasFlag(run, "sim") && run.nodes.includes(node),
+        (run, { node }) => run.story.isSearch && run.nodes.includes(node),
       ),
       says(
         "Two accesses in {node} are a data race:",
