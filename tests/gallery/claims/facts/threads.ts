@@ -411,6 +411,11 @@ export const THREADS = {
         (run, _, claim) =>
           hasAnyRace(run) && (!claim.rows?.length || hasTrueRows(run, claim)),
       ),
+      // The logs of a search's other runs are not stored.
+      says(
+        "[Gyre found {count2} data races, which may be separate bugs. For example, ]{node} has a data race[ at {places}], in seed {count}[, which may be a separate bug]",
+        (run, { node }) => run.story.isSearch && run.nodes.includes(node),
+      ),
       says(
         "{node} has a data race[ at {places}], which may be a separate bug",
         hasExample,
@@ -423,11 +428,6 @@ export const THREADS = {
       says(
         "Gyre found {count} more data race[s]",
         (run, { count }) => countRaces(run) > +count,
-      ),
-      // The logs of other seeds are not stored.
-      says(
-        "[Gyre found {count2} data races, which may be separate bugs. For example, ]{node} has a data race[ at {places}], in seed {count}[, which may be a separate bug]",
-        (run, { node }) => run.story.isSearch && run.nodes.includes(node),
       ),
       says(
         "Two accesses in {node} are a data race:",
