@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import { posix } from "node:path";
 import { assert, assertEquals } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
+import { filesLike } from "../support/files.ts";
 import { root } from "../support/root.ts";
 import { test } from "../support/permissions.ts";
 import { ALL_RULES } from "../../lib/testing/explain/causes/programs.ts";
@@ -300,4 +301,16 @@ test("only five files use Deno, and only two files of the library use node:fs or
     "core/stdio/node.ts",
     "protocols/raft/file_journal.ts",
   ]);
+});
+
+test("lib/ calls no method that Node.js 20 lacks", () => {
+  // Deno's types have these methods, so the type check accepts them.
+  const newer =
+    /\.(is(Subset|Superset)Of|isDisjointFrom|union|intersection|(symmetricD|d)ifference|withResolvers|fromAsync|toArray)\(|\b(Object|Map)\.groupBy\(/;
+  const files = filesLike(/(?<!embedded)\.ts$/, "lib/");
+  assert(files.length > 0);
+  assertEquals(
+    files.filter((path) => newer.test(code(new URL(path, root)))),
+    [],
+  );
 });

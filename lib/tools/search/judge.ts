@@ -209,12 +209,11 @@ function keepsErrors(
   original: TestResult,
   { mustSucceed }: Demands,
 ): boolean {
-  const collectCodes = ({ history }: TestResult) => {
-    const entries = history
-      .filter((entry) => requestTypeOf(entry) === mustSucceed);
-    return new Set(entries.map(({ code }) => code));
-  };
-  return collectCodes(original).isSubsetOf(collectCodes(result));
+  const listCodes = ({ history }: TestResult) =>
+    history.filter((entry) => requestTypeOf(entry) === mustSucceed)
+      .map(({ code }) => code);
+  const kept = new Set(listCodes(result));
+  return listCodes(original).every((code) => kept.has(code));
 }
 
 /** Whether a run has not passed, for a reason other than a data race. */

@@ -225,6 +225,19 @@ Deno.test("only the first failure is announced, unless it is a data race that a 
   assertEquals(await seedsOf(PASSES, UNKNOWN), "");
   assertEquals(await seedsOf(PASSES, FAILS, FAILS), "2");
   assertEquals(await seedsOf(RACES, RACES, FAILS, FAILS), "1,3");
+  const progress: string[] = [];
+  await search(engineOf(({ seed }) => seed === 1 ? RACES : FAILS), {
+    seeds: 3,
+    playsAll: true,
+  }, {
+    announce: () => progress.push("announced"),
+    progress: (text) => progress.push(text),
+  });
+  // The worse failure doesn't wait for the last seed.
+  assert(
+    progress.lastIndexOf("announced") <
+      progress.findIndex((text) => text.includes("3 did not")),
+  );
 });
 
 Deno.test("a failure isn't shrunk if the user has cut it, allows no time, or it doesn't repeat", async () => {

@@ -90,6 +90,9 @@ Deno.test("quotes: a mark without source keeps its rank", () => {
 Deno.test("quotes: only a function of more than 60 lines is folded", () => {
   assertEquals(shown([mark(40)], [], functionsOf(60)), ["f0: 1-60"]);
   assertEquals(shown([mark(40)], [], functionsOf(61)), ["f0: 1⋯ 20-50⋯"]);
+  assertEquals(shown([mark(90), mark(40)], [], functionsOf(99)), [
+    "f0: 1⋯ 20-50⋯ 70-99",
+  ]);
 });
 
 Deno.test("quotes: a long block is cut only if it exceeds the limit, and then keeps its marks", () => {

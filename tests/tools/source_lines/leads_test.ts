@@ -86,3 +86,21 @@ Deno.test("leads: a refusal leads to the line that sent it, before the handler",
     "sent error, handled echo, sent echo",
   );
 });
+
+Deno.test("leads: wrong output leads only to its handler, unless it is only late, or the failure is another", async () => {
+  const run = await observe(BROADCAST, () => () => ({ type: "wrong" }));
+  const [rejection] = run.result.rejections;
+  const count = (symptoms: object, changes = {}) =>
+    findLeads({
+      ...run,
+      symptoms: { ...run.symptoms, ...symptoms },
+      result: { ...run.result, rejections: [{ ...rejection!, ...changes }] },
+    }).length;
+  assertEquals(count({}), 1);
+  const others = [
+    count({ isFlood: true }),
+    count({ isSlow: true }),
+    count({}, { goneClient: "c1" }),
+  ];
+  assertEquals(others.map((leads) => leads > 1), [true, true, true]);
+});
