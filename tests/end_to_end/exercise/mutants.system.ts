@@ -23,7 +23,7 @@ const VERDICTS: Readonly<Record<string, RegExp>> = {
   "thread.py:58 sys.stderr → sys.stdout":
     /print logs to stderr[^]*> 58 \| .*← Printed the wrong output/,
   "tasks.py:53 _task = loop.create_task(reaper()) → pass":
-    /its callback stays +node\.py:42\n[^]*> 22 \| .*← Never ran/,
+    /> 22 \| .*← Never ran[^]*its callback stays +node\.py:42\n/,
   "sweep.py:24 del sent_at[msg_id] → pass": /^Leak: .*sent_at/s,
 };
 const TEST = "test --virtual-time";
