@@ -22,6 +22,8 @@ const CONTENTS = [
   "lib/core/README.md",
   "lib/protocols/README.md",
   "lib/testing/README.md",
+  "lib/testing/elections/README.md",
+  "lib/testing/explain/detectors/raft/README.md",
   "lib/tools/README.md",
   "lib/commands/README.md",
   "lib/commands/shared/challenges/README.md",
@@ -113,7 +115,7 @@ function onSite(href: string): string {
 function isSource(path: string, href: string): boolean {
   try {
     const { isDirectory } = Deno.statSync(join(root, dirname(path), href));
-    return isDirectory || /\.(ts|py|yml)$/.test(href);
+    return isDirectory || /\.(ts|cjs|py|yml)$/.test(href);
   } catch {
     return false; // it may be to a part of a page
   }
