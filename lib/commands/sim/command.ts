@@ -23,7 +23,6 @@ import { changeFlags } from "../shared/suggestions/same_command.ts";
 import { shellCommand } from "../shared/suggestions/typed_command.ts";
 import { keepLastNode, needsBin } from "./arguments.ts";
 import { SIM } from "./flags.ts";
-
 import { EarlyFailure } from "./early_failure.ts";
 import { prepareNodeSearch } from "./node_search.ts";
 import { describeOwnNodes } from "./own_nodes.ts";
@@ -155,7 +154,7 @@ function withoutNeedless(
 ): FlagChanges {
   const needed = { ...flags };
   if (flags["date"] === firstOfMonth()) needed["date"] = undefined;
-  // A cut run isn't shrunk again, and only a watch is in too much of a hurry to shrink.
+  // A cut run isn't shrunk again. In a watch, Gyre has added the flag itself.
   if (flags["only-ops"] || precedesTest) needed["shrink-seconds"] = undefined;
   return needed;
 }

@@ -65,7 +65,6 @@ class Selection {
   readonly #excerpts = new Map<string, Excerpt>();
   /** The place for which each excerpt is shown. A mark without source stands for itself. */
   readonly #shown = new Map<Excerpt | SourceMark, Quotable>();
-  #lineCount = 0;
 
   constructor(marks: readonly SourceMark[], files: QuotableFiles) {
     this.#marks = marks;
@@ -115,13 +114,13 @@ class Selection {
   }
 
   #fits(lines: readonly number[]): boolean {
-    return this.#lineCount + lines.length <= MAX_LINES;
+    let count = lines.length;
+    for (const { size } of this.#excerpts.values()) count += size;
+    return count <= MAX_LINES;
   }
 
   #show(excerpt: Excerpt, reason: Quotable, lines: readonly number[]): void {
-    const sizeBefore = excerpt.size;
     excerpt.show(lines);
-    this.#lineCount += excerpt.size - sizeBefore;
     getOrInsert(this.#shown, excerpt, () => reason);
   }
 

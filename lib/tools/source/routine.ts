@@ -1,7 +1,7 @@
 /**
  * Tells the essential lines of a function from routine lines, such as logging
- * or passing on an error. A quote that must be shortened leaves out the routine
- * lines first.
+ * or passing on an error. The searches for called functions and for code that
+ * never ran skip the routine lines.
  */
 import { memoized } from "../../util/memoized.ts";
 import type { Functions } from "./functions.ts";
