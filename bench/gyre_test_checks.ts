@@ -30,7 +30,7 @@ import type { TestResult } from "../lib/tools/runner/result.ts";
 import { Random } from "../lib/util/random.ts";
 import { readArguments } from "../tests/support/test_command.ts";
 import { endedRun, verdictLines } from "../tests/support/verdict_lines.ts";
-import { ManualScheduler } from "../tests/tools/runner/manual_scheduler.ts";
+import { ManualScheduler } from "../tests/support/runner/manual_scheduler.ts";
 
 const SEED = 1;
 /** The largest time that a node takes to reply, in µs. */

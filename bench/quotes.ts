@@ -1,7 +1,7 @@
 /** Counts the failing mutants whose changed line Gyre quotes. `README.md` lists the variables. */
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { isQuoted, medianLines } from "../tests/end_to_end/mutants/quoted.ts";
+import { isQuoted, medianLines } from "../tests/support/quoted.ts";
 import {
   failingMutants,
   type MutantRun,

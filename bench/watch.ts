@@ -2,7 +2,11 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { IDLE, save, startWatch } from "../tests/commands/running_watch.ts";
+import {
+  IDLE,
+  save,
+  startWatch,
+} from "../tests/commands/test/watch/running_watch.ts";
 import { mainOf } from "./commit.ts";
 import type { Sample, Suite } from "./harness.ts";
 

@@ -10,7 +10,7 @@ import { ConnectionFailure } from "../../lib/protocols/nats/connection.ts";
 import { Subjects } from "../../lib/protocols/nats/subjects.ts";
 import { nextMacrotask } from "../../lib/testing/unit/macrotask.ts";
 import type { HostOptions } from "../../lib/tools/up/host.ts";
-import { FakeClient } from "../protocols/nats/fake_client.ts";
+import { FakeClient } from "../support/nats/fake_client.ts";
 import { test } from "../support/permissions.ts";
 import { replaced } from "../support/replaced.ts";
 import { fakeSignals } from "./fake_computer.ts";

@@ -14,8 +14,11 @@ import {
   parseWithoutHelp,
 } from "../../lib/util/command_line.ts";
 import { replaced } from "../support/replaced.ts";
-import { folderWith } from "../tools/languages/fakes.ts";
-import { fakeMachine, type FakeProgram } from "../tools/runner/fake_machine.ts";
+import { folderWith } from "../support/languages/fakes.ts";
+import {
+  fakeMachine,
+  type FakeProgram,
+} from "../support/runner/fake_machine.ts";
 import { words } from "./helpers.ts";
 
 export const LACK = { reason: "there is no tracer", step: "get one" };

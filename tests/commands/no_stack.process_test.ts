@@ -5,7 +5,7 @@ import { resultOfError } from "../../lib/commands/shared/challenges/attempt.ts";
 import { WorkerError } from "../../lib/tools/search/watched_worker.ts";
 import { outcome } from "../support/outcome.ts";
 import { test } from "../support/permissions.ts";
-import { GYRE } from "./repository.ts";
+import { GYRE } from "../support/commands/repository.ts";
 
 const BUG = /a bug in Gyre, not in your program[^]*\n +at /;
 

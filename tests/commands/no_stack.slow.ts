@@ -6,8 +6,8 @@ import { type AddressInfo, createServer } from "node:net";
 import process from "node:process";
 import type { COMMANDS } from "../../lib/commands/shared/commands.ts";
 import { test } from "../support/permissions.ts";
-import { inFolder } from "./folder.ts";
-import { GYRE } from "./repository.ts";
+import { inFolder } from "../support/commands/folder.ts";
+import { GYRE } from "../support/commands/repository.ts";
 
 /** A command has no line without arguments if that would take a fixed port, or much time. */
 const LINES: Record<keyof typeof COMMANDS, string[]> = {

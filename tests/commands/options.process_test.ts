@@ -25,7 +25,7 @@ import {
 import { quoted } from "../../lib/util/shell.ts";
 import { test } from "../support/permissions.ts";
 import { replaced } from "../support/replaced.ts";
-import { GO, inFolder } from "./folder.ts";
+import { GO, inFolder } from "../support/commands/folder.ts";
 import { fakeWorkshop, refusal, refusals, words } from "./helpers.ts";
 
 const DENO = Deno.execPath();

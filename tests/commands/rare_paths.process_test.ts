@@ -34,10 +34,10 @@ import { parseWithoutHelp } from "../../lib/util/command_line.ts";
 import { resultWith } from "../support/results.ts";
 import { stopClock } from "../support/stopped_clock.ts";
 import { endedRun } from "../support/verdict_lines.ts";
-import { folderWith, posixTest } from "../tools/languages/fakes.ts";
-import { testOn } from "../tools/report/test_on.ts";
-import { fakeMachine } from "../tools/runner/fake_machine.ts";
-import { checkTable, forAll } from "./check_table.ts";
+import { folderWith, posixTest } from "../support/languages/fakes.ts";
+import { testOn } from "../support/report/test_on.ts";
+import { fakeMachine } from "../support/runner/fake_machine.ts";
+import { checkTable, forAll } from "../support/commands/check_table.ts";
 import {
   ECHO,
   fakeComputer,

@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { outcome } from "../support/outcome.ts";
 import { test } from "../support/permissions.ts";
-import { inFolder } from "./folder.ts";
+import { inFolder } from "../support/commands/folder.ts";
 
 const SCRIPT = fileURLToPath(new URL("wrong_lines.ts", import.meta.url));
 const NODE = "#!/bin/sh\nread line\n";

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { report, type Table } from "../end_to_end/maelstrom/verdicts.ts";
+import { report, type Table } from "../support/maelstrom/verdicts.ts";
 import { test } from "../support/permissions.ts";
 import table from "../fixtures/verdicts/table.json" with { type: "json" };
 

@@ -8,7 +8,7 @@ import { variable } from "../support/permissions.ts";
 import type { Entry } from "./entry.ts";
 import { newFolder } from "./folder.ts";
 import { readableJson } from "./json.ts";
-import { isQuoted } from "../end_to_end/mutants/quoted.ts";
+import { isQuoted } from "../support/quoted.ts";
 
 /** The parts of the output that depend on the real clock, or on the length of the temporary folder's path. */
 const VARYING: readonly [RegExp, string][] = [

@@ -12,7 +12,8 @@ const read = (path: string) => Deno.readTextFileSync(new URL(path, root));
 /** Returns the paths in the commands of a form, which may have wildcards. */
 function pathsOf(form: Form): string[] {
   return Object.values(CHECKS).flatMap((check) => argumentsOf(check, form))
-    .filter((word) => word.startsWith("tests/"));
+    .flatMap((word) => word.split(/[=,]/))
+    .filter((word) => /^tests\/.*\.ts$/.test(word));
 }
 
 function matching(path: string, files: string[]): string[] {

@@ -23,7 +23,12 @@ import {
 import type { AnyNode } from "../../lib/mod.ts";
 import { TestNode } from "../../lib/testing/unit/mod.ts";
 import { printedWarnings } from "../support/printed_warnings.ts";
-import { echoNode, idleRun, SMALL_RUN, smallRun } from "./sim/small_run.ts";
+import {
+  echoNode,
+  idleRun,
+  SMALL_RUN,
+  smallRun,
+} from "../support/sim/small_run.ts";
 
 /** An async callback. Its rejection would fail the test if nothing handled it. */
 const rejecting = () => Promise.reject(new Error("async failure")) as never;

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import type { AnyNode, NodeOptions } from "../../lib/mod.ts";
 import { TestNode } from "../../lib/testing/unit/mod.ts";
-import { smallRun } from "./sim/small_run.ts";
+import { smallRun } from "../support/sim/small_run.ts";
 
 type Options = Omit<NodeOptions, "clock">;
 

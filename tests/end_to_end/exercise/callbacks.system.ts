@@ -8,7 +8,7 @@ import { Project } from "../../support/source_project.ts";
 import {
   MINORS,
   provideEnvironment,
-} from "../../tools/languages/python/versions.ts";
+} from "../../support/languages/versions.ts";
 
 /** A piece of the solution, and its replacement. */
 type Change = [old: string, replacement: string];

@@ -5,7 +5,7 @@ import { byForm, seed } from "../../support/form.ts";
 import { outcome } from "../../support/outcome.ts";
 import { temporaryFolder } from "../../support/permissions.ts";
 import { GYRE } from "../../support/gyre.ts";
-import { PYTHON } from "../../tools/process/native/transcript.ts";
+import { PYTHON } from "../../support/process/transcript.ts";
 import { PAGE } from "./page.ts";
 
 const read = (name: string) =>

@@ -2,7 +2,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { root } from "../../support/root.ts";
-import { gyreTest } from "../../tools/runner/program.ts";
+import { gyreTest } from "../../support/runner/program.ts";
 
 const PYTHON = fileURLToPath(
   new URL("solutions/mistakes.py", import.meta.url),

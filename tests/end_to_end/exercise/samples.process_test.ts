@@ -6,7 +6,7 @@ import { readTestCommand } from "../../../lib/commands/shared/test_options/optio
 import { runSamples } from "../../../lib/commands/test/samples/command.ts";
 import { readSamples } from "../../../lib/commands/test/samples/files.ts";
 import { detectExerciseRole } from "../../../lib/tools/runner/exercise_role.ts";
-import { inFolder } from "../../commands/folder.ts";
+import { inFolder } from "../../support/commands/folder.ts";
 import { test } from "../../support/permissions.ts";
 import { SAMPLES } from "../../support/samples.ts";
 import { PAGE } from "./page.ts";

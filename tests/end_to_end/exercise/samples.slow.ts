@@ -1,8 +1,8 @@
 /** `gyre test --samples` and a plain `gyre test`, with real programs. */
 import { deepEqual, doesNotMatch, equal, match } from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { inFolder } from "../../commands/folder.ts";
-import { gyreIn, nodeWith } from "../../commands/repository.ts";
+import { inFolder } from "../../support/commands/folder.ts";
+import { gyreIn, nodeWith } from "../../support/commands/repository.ts";
 import { test } from "../../support/permissions.ts";
 import { root } from "../../support/root.ts";
 import { PAGE } from "./page.ts";

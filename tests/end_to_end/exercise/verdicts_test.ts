@@ -4,8 +4,8 @@ import type {
   FakeNode,
   FakeProgram,
   Fields,
-} from "../../tools/runner/fake_machine.ts";
-import { testProgram } from "../../tools/runner/test_program.ts";
+} from "../../support/runner/fake_machine.ts";
+import { testProgram } from "../../support/runner/test_program.ts";
 
 const exitAfter = (node: FakeNode, ms: number, code = 0) =>
   node.sleep(ms).then(() => node.options.onExit?.({ code, signal: null }));

@@ -108,7 +108,7 @@ async function check(maelstrom: string, run: Run): Promise<string> {
 /** Runs the nodes in `tests/fixtures/verdicts/`. Returns the exit code. */
 async function judgeNodes(): Promise<number> {
   const { judge, nodesNamed, verdictCommand } = await import(
-    "./verdicts.ts"
+    "../../support/maelstrom/verdicts.ts"
   );
   const again = positionals.flatMap((name) => {
     const found = nodesNamed(name);

@@ -3,7 +3,12 @@ import { assert, assertEquals } from "@std/assert";
 import { failedClaims } from "../../gallery/claims/check.ts";
 import { runsIn } from "../../gallery/claims/run.ts";
 import { isFull } from "../../support/form.ts";
-import { isQuoted, LEAST_SHARE, medianLines, MOST_LINES } from "./quoted.ts";
+import {
+  isQuoted,
+  LEAST_SHARE,
+  medianLines,
+  MOST_LINES,
+} from "../../support/quoted.ts";
 import { failingMutants, type Run, runSolution } from "./runs.ts";
 import { SOLUTIONS } from "./solutions.ts";
 

@@ -9,7 +9,7 @@ import {
 } from "../../fixtures/raft/mistakes.ts";
 import { GYRE } from "../../support/gyre.ts";
 import { outcome } from "../../support/outcome.ts";
-import { PYTHON } from "../../tools/process/native/transcript.ts";
+import { PYTHON } from "../../support/process/transcript.ts";
 
 /** Searches from these seeds share no run. */
 export const FIRST_SEEDS = [1, 10_001, 20_001];

@@ -7,13 +7,9 @@ import type { MessageTable } from "../../../lib/testing/explain/messages/table.t
 import { causeNotes } from "../../../lib/tools/diagnosis/notes.ts";
 import type { StoredEvent } from "../../../lib/tools/report/store/messages_file.ts";
 import { byForm } from "../../support/form.ts";
-import { BREACHES } from "../../testing/explain/detectors/raft/breaches.ts";
-import {
-  MISTAKES,
-  PLAIN,
-  playRaft,
-} from "../../testing/explain/detectors/raft/model.ts";
-import { playScript } from "../../testing/explain/detectors/raft/raft_run.ts";
+import { BREACHES } from "../../support/explain/raft_breaches.ts";
+import { MISTAKES, PLAIN, playRaft } from "../../support/explain/raft_model.ts";
+import { playScript } from "../../support/explain/raft_run.ts";
 import { auditClaims, blankRun, reached } from "./audit.ts";
 import { verdictOn } from "./check.ts";
 import { KINDS_OF_RAFT } from "./coverage.ts";

@@ -8,16 +8,16 @@ const ORDINARY_SHELL =
 const SLOW = `${AS_TYPED} deno ${tests("**/*.slow")}`;
 /** For each change, the `.process_test.ts` file of the same name covers the rules of these slow tests. */
 const ONLY_IN_FULL = [
-  "commands/fail_fast",
   "commands/no_stack",
-  "commands/saved",
-  "commands/sim",
-  "commands/unsolved",
+  "commands/shared/saved/saved",
+  "commands/shared/table/unsolved",
+  "commands/sim/sim",
+  "commands/test/fail_fast",
   "end_to_end/exercise/samples",
   "tools/debugging/replay",
-  "tools/languages/projects",
-  "tools/languages/starting",
-  "tools/leaks/late_replies",
+  "tools/languages/javascript/projects",
+  "tools/languages/javascript/start_scripts",
+  "tools/leaks/by_line/late_replies",
 ].map((name) => `tests/${name}.slow.ts`);
 
 /** Each of these uses one core, or waits for downloads. Later stages need the two builds. */

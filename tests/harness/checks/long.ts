@@ -27,7 +27,7 @@ export const LONG: Checks = {
     full: tests("end_to_end/exercise/cases.system"),
     isLong: true,
     reuses: BINARY,
-    coveredBy: "tests/tools/leaks/late_replies.process_test.ts",
+    coveredBy: "tests/tools/leaks/by_line/late_replies.process_test.ts",
   },
   "leaks": {
     does: "the verdicts of gyre leaks on leaking and correct nodes",
@@ -40,7 +40,7 @@ export const LONG: Checks = {
     isLong: true,
     reuses: BINARY,
     coveredBy:
-      "tests/tools/leaks/rule.process_test.ts, which replays its measurements",
+      "tests/tools/leaks/by_line/rule.process_test.ts, which replays its measurements",
   },
   "mutants": {
     does: "whether simulation finds faults planted in Raft",
@@ -71,7 +71,7 @@ export const LONG: Checks = {
       "--only retry-gives-up,first-write-races --seeds 10",
     ),
     isLong: true,
-    coveredBy: "tests/tools/search/sim_programs.process_test.ts",
+    coveredBy: "tests/tools/search/programs/sim_programs.process_test.ts",
   },
   "elections": {
     does: "whether gyre sim finds twelve mistakes in a Raft in Python",
@@ -80,7 +80,7 @@ export const LONG: Checks = {
     full: tests("end_to_end/raft/search.system"),
     isLong: true,
     reuses: BINARY,
-    coveredBy: "tests/tools/search/election_runs.process_test.ts",
+    coveredBy: "tests/tools/search/programs/election_runs.process_test.ts",
   },
   "quotes": {
     does:
@@ -121,7 +121,7 @@ export const LONG: Checks = {
       "The models in tests/testing/sim/explore/ are RPCs between real nodes, and elections among three members. A failure prints a shortest sequence of actions for --replay. It finds planted bugs that take up to six actions. For bugs that take several elections, use gyre sim -w lin-kv.",
     ...script("--allow-env tests/testing/sim/explore/main.ts", "--depth 3"),
     isLong: true,
-    coveredBy: "tests/testing/sim/explore/elections_test.ts",
+    coveredBy: "tests/testing/sim/explore_elections_test.ts",
   },
   "fuzz": {
     does: "a node with mutated conversations",

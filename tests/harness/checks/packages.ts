@@ -70,7 +70,7 @@ export const PACKAGES: Checks = {
     full: `${AS_TYPED} deno test --no-check ./tests`,
     // These format tables and verdicts, which must not read TERM.
     short:
-      `${AS_TYPED} deno test --no-check tests/commands/rows_test.ts tests/end_to_end/exercise/verdicts_test.ts`,
+      `${AS_TYPED} deno test --no-check tests/commands/shared/round/rows_test.ts tests/end_to_end/exercise/verdicts_test.ts`,
     isPortable: true,
   },
   "in-binary": {

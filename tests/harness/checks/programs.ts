@@ -22,11 +22,12 @@ export const EACH_LANGUAGE: Checks = {
     does:
       "programs in many languages, mostly in virtual time; needs their compilers",
     full: tests(
-      "commands/tables.system",
+      "commands/shared/table/tables.system",
       "tools/languages/*.system",
+      "tools/languages/go/*.system",
       "tools/leaks/*.system",
       "tools/process/**/*.system",
-      "tools/search/*.system",
+      "tools/search/**/*.system",
     ),
     short: tests(
       "tools/process/native/calls.system",
@@ -36,7 +37,7 @@ export const EACH_LANGUAGE: Checks = {
       "tools/process/run_folder.system",
       "tools/process/wasi/wasi.system",
       "tools/leaks/python_probe.system",
-      "tools/search/python_races.system",
+      "tools/search/programs/python_races.system",
     ),
     reuses: BINARY,
   },
@@ -80,13 +81,13 @@ export const PROGRAMS: Checks = {
     full: tests(
       "playground/groups/*",
       "playground/firefox.system",
-      "tools/report/player.system",
-      "tools/report/report_page.system",
+      "tools/report/pages/player.system",
+      "tools/report/pages/report_page.system",
     ),
     short: tests(
       "playground/page/start.system",
-      "tools/report/player.system",
-      "tools/report/report_page.system",
+      "tools/report/pages/player.system",
+      "tools/report/pages/report_page.system",
     ),
     // Each page works. The fast tests have the playground's model, and the full form its layout.
     shortTests: [
@@ -121,8 +122,8 @@ export const PROGRAMS: Checks = {
   },
   "watch": {
     does: "a watch on a small terminal, with learners' mistakes in Go and Rust",
-    full: tests("commands/watch.system"),
-    coveredBy: "the other tests/commands/watch* files",
+    full: tests("commands/test/watch/watch.system"),
+    coveredBy: "the other tests in tests/commands/test/watch/",
   },
   "site": {
     does:

@@ -11,8 +11,12 @@ import type {
   Presence,
 } from "../../../lib/protocols/nats/presence.ts";
 import { test } from "../../support/permissions.ts";
-import { announced } from "../../tools/up/announcements.ts";
-import { FakeClient, SUBJECTS, virtualTimers } from "./fake_client.ts";
+import { announced } from "../../support/up/announcements.ts";
+import {
+  FakeClient,
+  SUBJECTS,
+  virtualTimers,
+} from "../../support/nats/fake_client.ts";
 
 const LATER = Number.MAX_SAFE_INTEGER;
 const [N2] = announced({ ids: "n2" });

@@ -8,7 +8,7 @@ import {
   FIVE,
   type Group,
   THREE,
-} from "../../tools/up/announcements.ts";
+} from "../../support/up/announcements.ts";
 
 const A = { workload: "a", hasData: true };
 const B = { workload: "b", hasData: true };

@@ -5,7 +5,7 @@ import {
   connectOnce,
 } from "../../../lib/protocols/nats/connection.ts";
 import { type Login, readLogin } from "../../../lib/protocols/nats/login.ts";
-import { FakeClient } from "./fake_client.ts";
+import { FakeClient } from "../../support/nats/fake_client.ts";
 
 const LOGIN = readLogin("a:1,b:2", undefined, {});
 const SERVER = "the NATS server at a:1, b:2";

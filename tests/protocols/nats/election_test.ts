@@ -5,7 +5,7 @@ import {
 } from "../../../lib/protocols/nats/election.ts";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
 import { parseRecoverValue } from "../../../lib/protocols/nats/recover_value.ts";
-import { announced, FIVE, THREE } from "../../tools/up/announcements.ts";
+import { announced, FIVE, THREE } from "../../support/up/announcements.ts";
 
 const STANDOFF = { standoff: { rival: "n9", isReplaced: false } };
 

@@ -2,7 +2,7 @@ import { assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { Endpoint } from "../../../lib/protocols/nats/endpoint.ts";
 import { checkToken } from "../../../lib/protocols/nats/subjects.ts";
 import { RpcError } from "../../../lib/util/errors.ts";
-import { FakeClient, SUBJECTS } from "./fake_client.ts";
+import { FakeClient, SUBJECTS } from "../../support/nats/fake_client.ts";
 
 async function opened(client = new FakeClient()) {
   const received: string[] = [];

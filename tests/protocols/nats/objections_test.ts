@@ -5,7 +5,7 @@ import {
   type PlannedStart,
 } from "../../../lib/protocols/nats/objections.ts";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
-import { announced } from "../../tools/up/announcements.ts";
+import { announced } from "../../support/up/announcements.ts";
 
 const START = {
   nodeIds: ["n1", "n2", "n3"],

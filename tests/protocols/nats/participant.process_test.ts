@@ -4,8 +4,12 @@ import { initLine } from "../../../lib/protocols/nats/init.ts";
 import { connect, serve } from "../../../lib/protocols/nats/node.ts";
 import { Participant } from "../../../lib/protocols/nats/participant.ts";
 import { test } from "../../support/permissions.ts";
-import { announced } from "../../tools/up/announcements.ts";
-import { FakeClient, SUBJECTS, virtualTimers } from "./fake_client.ts";
+import { announced } from "../../support/up/announcements.ts";
+import {
+  FakeClient,
+  SUBJECTS,
+  virtualTimers,
+} from "../../support/nats/fake_client.ts";
 
 function create(id: string, nodeIds?: string[]) {
   const timers = virtualTimers();

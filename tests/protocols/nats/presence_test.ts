@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { callRoll, listen } from "../../../lib/protocols/nats/presence.ts";
-import { FakeClient, SUBJECTS } from "./fake_client.ts";
+import { FakeClient, SUBJECTS } from "../../support/nats/fake_client.ts";
 
 async function listening() {
   const client = new FakeClient();

@@ -9,7 +9,7 @@ import {
   judgeConflict,
 } from "../../../lib/protocols/nats/conflicts.ts";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
-import { announced, type Group } from "../../tools/up/announcements.ts";
+import { announced, type Group } from "../../support/up/announcements.ts";
 
 /** Returns the verdicts on the first nodes of an older and a newer launcher. */
 function judge(

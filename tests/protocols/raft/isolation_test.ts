@@ -2,7 +2,11 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { ErrorCode, RpcError, type StateMachine } from "../../../lib/mod.ts";
 import fc from "../../support/fast_check.ts";
-import { type Id, recordingMachine, Replicas } from "./replicas.ts";
+import {
+  type Id,
+  recordingMachine,
+  Replicas,
+} from "../../support/raft/replicas.ts";
 
 /** Changes every array and object in a value. */
 function spoil(value: unknown): void {

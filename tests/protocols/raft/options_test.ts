@@ -14,7 +14,7 @@ import {
   type Outcome,
   recordingMachine,
   Replicas,
-} from "./replicas.ts";
+} from "../../support/raft/replicas.ts";
 
 /** The longest wait between two attempts. A call doesn't begin a wait that ends too late. */
 const RETRY_DELAY_MS = 40;

@@ -12,7 +12,7 @@ import {
 } from "../../../lib/testing/sim/mod.ts";
 import { realTimeOrder } from "../../../lib/testing/checkers/txn/time_order.ts";
 import { SCENARIOS } from "../../../lib/testing/sim/scenarios/scenarios.ts";
-import { isSerializable } from "../../testing/checkers/serializable.ts";
+import { isSerializable } from "../../support/checkers/serializable.ts";
 import { byForm } from "../../support/form.ts";
 import { Trials } from "./trials.ts";
 

@@ -12,7 +12,7 @@ import {
 } from "../../../lib/testing/sim/mod.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 import { txnRwRegister } from "../../../lib/protocols/solutions/txn_rw_register.ts";
-import { isSerializable } from "../../testing/checkers/serializable.ts";
+import { isSerializable } from "../../support/checkers/serializable.ts";
 import { Trials } from "./trials.ts";
 
 type Txn = [f: "r" | "w", key: number, value: number | null][];

@@ -8,7 +8,7 @@ import type {
 import { checkCallbacks } from "../../../lib/testing/checkers/callbacks.ts";
 import type { Finding } from "../../../lib/testing/checkers/history.ts";
 import { checkReportedNumber } from "../../../lib/testing/checkers/callback_scans.ts";
-import { historyOf } from "./history.ts";
+import { historyOf } from "../../support/checkers/history.ts";
 
 /** An RPC. Its `msg_id` is 100 more than its position. */
 interface Sent {

@@ -3,8 +3,12 @@ import { assertEquals } from "@std/assert";
 import type { SeenRpc } from "../../../lib/testing/checkers/callback_counts.ts";
 import { checkCallbacks } from "../../../lib/testing/checkers/callbacks.ts";
 import type { Finding } from "../../../lib/testing/checkers/history.ts";
-import { historyOf, type Step } from "./history.ts";
-import { assertNoProblems, assertProblems, passTexts } from "./problems.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
+import {
+  assertNoProblems,
+  assertProblems,
+  passTexts,
+} from "../../support/checkers/problems.ts";
 
 /** An operation that takes no time. */
 type Timed = Step & { repliedAt?: number[] };

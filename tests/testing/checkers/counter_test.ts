@@ -2,8 +2,12 @@
 import { assertEquals } from "@std/assert";
 import { checkCounter } from "../../../lib/testing/checkers/counter.ts";
 import type { ReadOptions } from "../../../lib/testing/checkers/reads.ts";
-import { historyOf, type Step } from "./history.ts";
-import { assertNoProblems, assertProblems, passTexts } from "./problems.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
+import {
+  assertNoProblems,
+  assertProblems,
+  passTexts,
+} from "../../support/checkers/problems.ts";
 import { add, final, read } from "./read_steps.ts";
 
 const maybeAdd = (value: number) => add(value, { status: "info" });

@@ -1,8 +1,8 @@
 /** The checker for echoes. */
 import { assertEquals } from "@std/assert";
 import { checkEcho } from "../../../lib/testing/checkers/echo.ts";
-import { historyOf } from "./history.ts";
-import { assertProblems, passTexts } from "./problems.ts";
+import { historyOf } from "../../support/checkers/history.ts";
+import { assertProblems, passTexts } from "../../support/checkers/problems.ts";
 
 Deno.test("echo: only successful echoes are compared and counted", () => {
   const history = historyOf([{ f: "echo", value: 1, result: 1 }, {

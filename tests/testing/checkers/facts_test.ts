@@ -19,7 +19,7 @@ import {
   Simulation,
   type SimulationOptions,
 } from "../../../lib/testing/sim/mod.ts";
-import { historyOf, type Step } from "./history.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
 
 /** Returns the facts of a finding or violation. */
 function factsOf(found: Facts | undefined): Facts {

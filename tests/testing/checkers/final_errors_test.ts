@@ -5,8 +5,8 @@ import {
   isRefused,
   isServed,
 } from "../../../lib/testing/checkers/final_errors.ts";
-import { historyOf, type Step } from "./history.ts";
-import { assertProblems } from "./problems.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
+import { assertProblems } from "../../support/checkers/problems.ts";
 
 const retry: Step = {
   f: "read",

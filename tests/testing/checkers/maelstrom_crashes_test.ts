@@ -6,9 +6,13 @@ import {
   checkPolledLogsNonEmpty,
 } from "../../../lib/testing/checkers/maelstrom_crashes.ts";
 import { WholeFloat } from "../../../lib/util/whole_float.ts";
-import { LOST, poll, send } from "./kafka/steps.ts";
-import { historyOf } from "./history.ts";
-import { assertNoProblems, assertProblems, passTexts } from "./problems.ts";
+import { LOST, poll, send } from "../../support/checkers/kafka_steps.ts";
+import { historyOf } from "../../support/checkers/history.ts";
+import {
+  assertNoProblems,
+  assertProblems,
+  passTexts,
+} from "../../support/checkers/problems.ts";
 
 const checkIds = (...ids: unknown[]) =>
   checkIdsComparable(

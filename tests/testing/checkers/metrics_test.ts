@@ -7,7 +7,7 @@ import {
   stableLatencies,
   summarize,
 } from "../../../lib/testing/checkers/metrics.ts";
-import { historyOf } from "./history.ts";
+import { historyOf } from "../../support/checkers/history.ts";
 
 const HISTORY = historyOf([
   { f: "add", value: 1, probe: true },

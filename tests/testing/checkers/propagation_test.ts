@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { measurePropagation } from "../../../lib/testing/checkers/propagation.ts";
 import { computeSetFigures } from "../../../lib/tools/diagnosis/analysis/figures.ts";
-import { historyOf, type Step } from "./history.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
 
 const add: Step = { f: "add", value: 0 };
 const unsure: Step = { ...add, status: "info" };

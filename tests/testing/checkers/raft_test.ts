@@ -13,7 +13,7 @@ import {
 } from "../../../lib/testing/sim/mod.ts";
 import { linKv } from "../../../lib/protocols/solutions/lin_kv.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
-import { recordingMachine } from "../../protocols/raft/replicas.ts";
+import { recordingMachine } from "../../support/raft/replicas.ts";
 
 /** Delivers a forged message from each other member. */
 function forge(raft: Raft, payload: Payload): void {

@@ -1,5 +1,5 @@
 /** Short notation for the operations on sets and counters. */
-import type { Step } from "./history.ts";
+import type { Step } from "../../support/checkers/history.ts";
 
 export function add(value: number, more?: Partial<Step>): Step {
   return { f: "add", value, ...more };

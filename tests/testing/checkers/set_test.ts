@@ -5,9 +5,13 @@ import {
   hasListResult,
   ReadDiffer,
 } from "../../../lib/testing/checkers/read_differ.ts";
-import { historyOf, type Step } from "./history.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
 import type { ReadOptions } from "../../../lib/testing/checkers/reads.ts";
-import { assertNoProblems, assertProblems, passTexts } from "./problems.ts";
+import {
+  assertNoProblems,
+  assertProblems,
+  passTexts,
+} from "../../support/checkers/problems.ts";
 import { add, final, read } from "./read_steps.ts";
 
 Deno.test("set: a read is compared with the node's previous one, in any order", () => {

@@ -1,8 +1,8 @@
 /** The check that each type of request has succeeded. */
 import { assertEquals } from "@std/assert";
 import { checkSucceeded } from "../../../lib/testing/checkers/succeeded.ts";
-import { historyOf, type Step } from "./history.ts";
-import { assertProblems, passTexts } from "./problems.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
+import { assertProblems, passTexts } from "../../support/checkers/problems.ts";
 
 const check = (...steps: Step[]) => checkSucceeded(historyOf(steps));
 const lost: Step = { f: "read", status: "info" };

@@ -1,8 +1,8 @@
 /** The links from transactions' reads to their writers. */
 import { assertEquals } from "@std/assert";
 import { transactionReads } from "../../../lib/testing/checkers/transaction_reads.ts";
-import { append, r, txn, w } from "./txn/steps.ts";
-import { historyOf, type Step } from "./history.ts";
+import { append, r, txn, w } from "../../support/checkers/txn_steps.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
 
 /** Returns the reads, with indexes in place of transactions. */
 const link = (...steps: Step[]) =>

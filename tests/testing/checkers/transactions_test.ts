@@ -2,9 +2,13 @@
 import { assertEquals } from "@std/assert";
 import type { ConsistencyModel } from "../../../lib/testing/checkers/consistency.ts";
 import { checkTransactions } from "../../../lib/testing/checkers/transactions.ts";
-import { r, SLOW, txn, w } from "./txn/steps.ts";
-import { historyOf, type Step } from "./history.ts";
-import { assertNoProblems, assertProblems, passTexts } from "./problems.ts";
+import { r, SLOW, txn, w } from "../../support/checkers/txn_steps.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
+import {
+  assertNoProblems,
+  assertProblems,
+  passTexts,
+} from "../../support/checkers/problems.ts";
 
 const check = (model: ConsistencyModel, ...steps: Step[]) =>
   checkTransactions(historyOf(steps), { consistencyModels: [model] });

@@ -1,8 +1,8 @@
 /** The checker for unique ids. */
 import { assertEquals } from "@std/assert";
 import { checkUniqueIds } from "../../../lib/testing/checkers/unique_ids.ts";
-import { historyOf, type Step } from "./history.ts";
-import { assertProblems, passTexts } from "./problems.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
+import { assertProblems, passTexts } from "../../support/checkers/problems.ts";
 
 const id = (result: unknown): Step => ({ f: "generate", result });
 const check = (...steps: Step[]) => checkUniqueIds(historyOf(steps));

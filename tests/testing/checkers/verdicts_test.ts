@@ -1,6 +1,6 @@
 /** Compares the simulator's verdicts on the nodes in `tests/fixtures/verdicts/` with those of Maelstrom. */
 import { assert, assertEquals } from "@std/assert";
-import type { Table } from "../../end_to_end/maelstrom/verdicts.ts";
+import type { Table } from "../../support/maelstrom/verdicts.ts";
 import { simulate } from "../../fixtures/verdicts/simulate.ts";
 import table from "../../fixtures/verdicts/table.json" with { type: "json" };
 import { BY_NAME, VARIANTS } from "../../fixtures/verdicts/variants.ts";

@@ -4,7 +4,7 @@ import {
   formatOperation,
   formatTimelineLine,
 } from "../../../lib/testing/explain/evidence_lines.ts";
-import { historyOf } from "../checkers/history.ts";
+import { historyOf } from "../../support/checkers/history.ts";
 
 Deno.test("a line of a timeline starts with a right-aligned time", () => {
   assertEquals(formatTimelineLine(1500, "n0 crashed"), "   1.50 s  n0 crashed");

@@ -17,7 +17,7 @@ import { peers, tellOnce } from "../../fixtures/verdicts/variant.ts";
 import {
   assertSameCauses,
   causeLines,
-} from "../../tools/diagnosis/oddities.ts";
+} from "../../support/diagnosis/oddities.ts";
 
 type Options = Omit<SimulationOptions, "seed">;
 

@@ -1,4 +1,4 @@
-import { createMessage } from "./scripted_run.ts";
+import { createMessage } from "../../support/explain/scripted_run.ts";
 import { assertEquals } from "@std/assert";
 import {
   at,
@@ -12,7 +12,7 @@ import {
   joinPhrases,
   say,
 } from "../../../lib/testing/explain/phrases.ts";
-import { historyOf } from "../checkers/history.ts";
+import { historyOf } from "../../support/checkers/history.ts";
 
 Deno.test("say: keeps times and messages apart, and flattens inner sentences", () => {
   const link = { text: "it", m: 3 };

@@ -1,7 +1,7 @@
 /** The sentences for causes that the gallery's nodes don't have. */
 import { assertEquals } from "@std/assert";
 import { type Cause, describeCause } from "../../../lib/testing/sim/mod.ts";
-import { historyOf, type Step } from "../checkers/history.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
 
 const READ = { src: "c1", dest: "n0", body: { type: "read" } };
 const WRITE = { f: "write", key: 1, value: 3, node: "n1" };

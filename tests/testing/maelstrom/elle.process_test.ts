@@ -10,7 +10,7 @@ import { assertEquals } from "@std/assert";
 import type { ConsistencyModel } from "../../../lib/testing/checkers/consistency.ts";
 import type { OperationStatus } from "../../../lib/testing/checkers/history.ts";
 import { createWorkload } from "../../../lib/testing/maelstrom/workloads.ts";
-import { historyOf } from "../checkers/history.ts";
+import { historyOf } from "../../support/checkers/history.ts";
 import { test } from "../../support/permissions.ts";
 
 type Transaction = [

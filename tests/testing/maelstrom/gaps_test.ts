@@ -1,8 +1,8 @@
 /** Gaps in the evidence of a test that has passed. */
 import { assertEquals } from "@std/assert";
 import { type FinalGap, findGap } from "../../../lib/testing/maelstrom/gaps.ts";
-import { create } from "./workloads/support.ts";
-import { historyOf, type Step } from "../checkers/history.ts";
+import { create } from "../../support/maelstrom/workloads.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
 
 const gapIn = (...steps: Step[]) =>
   findGap(create("g-set"), historyOf(steps), ["n0", "n1"]);

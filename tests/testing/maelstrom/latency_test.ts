@@ -4,7 +4,7 @@ import {
   DISTRIBUTIONS,
   drawLatencyUs,
 } from "../../../lib/testing/maelstrom/latency.ts";
-import { draws } from "./workloads/support.ts";
+import { draws } from "../../support/maelstrom/workloads.ts";
 
 Deno.test("latencies: each distribution scales its draw by the mean, in µs", () => {
   const random = draws(0.99999);

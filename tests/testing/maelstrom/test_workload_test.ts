@@ -15,8 +15,8 @@ import {
   WORKLOAD_NAMES,
   WORKLOADS,
 } from "../../../lib/testing/maelstrom/workloads.ts";
-import { create } from "./workloads/support.ts";
-import { historyOf, type Step } from "../checkers/history.ts";
+import { create } from "../../support/maelstrom/workloads.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
 
 function namesWith(hasTrait: (workload: TestWorkload) => unknown): string[] {
   return WORKLOAD_NAMES.filter((name) => hasTrait(create(name)));

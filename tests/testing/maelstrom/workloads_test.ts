@@ -7,7 +7,7 @@ import {
   findHints,
 } from "../../../lib/tools/runner/conclusion.ts";
 import { testCommand } from "../../support/test_command.ts";
-import { historyOf, type Step } from "../checkers/history.ts";
+import { historyOf, type Step } from "../../support/checkers/history.ts";
 
 /** Returns the outcome, or "hint" for a valid history with a hint. */
 function judge(args: string, ...steps: Step[]): string {

@@ -4,7 +4,7 @@ import {
   planFaults,
   Random,
 } from "../../../lib/testing/sim/mod.ts";
-import { errorFor } from "./small_run.ts";
+import { errorFor } from "../../support/sim/small_run.ts";
 
 const PAUSE = { kind: "pause", node: "n0", at: 0, until: 0 };
 

@@ -1,7 +1,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { checkIntervention } from "../../../lib/testing/sim/check_intervention.ts";
 import type { Intervention } from "../../../lib/testing/sim/mod.ts";
-import { errorFor } from "./small_run.ts";
+import { errorFor } from "../../support/sim/small_run.ts";
 
 function check(intervention: unknown): void {
   checkIntervention(intervention as Intervention, {

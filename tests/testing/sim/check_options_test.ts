@@ -1,5 +1,5 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { errorFor } from "./small_run.ts";
+import { errorFor } from "../../support/sim/small_run.ts";
 
 Deno.test("options: the ends of each range are valid", () => {
   assertEquals(

@@ -8,7 +8,7 @@ import {
   type SimulationOptions,
   type SimulationResult,
 } from "../../../lib/testing/sim/mod.ts";
-import { echoNode, smallRun } from "./small_run.ts";
+import { echoNode, smallRun } from "../../support/sim/small_run.ts";
 
 type Options = Partial<SimulationOptions>;
 

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { type LogEntry, Playback } from "../../../lib/testing/sim/mod.ts";
-import { SMALL_RUN } from "./small_run.ts";
+import { SMALL_RUN } from "../../support/sim/small_run.ts";
 
 const PAUSE = { kind: "pause", node: "n0" } as const;
 

@@ -10,7 +10,7 @@ import {
   reduceList,
   shrink,
 } from "../../../lib/testing/sim/shrink.ts";
-import { SMALL_RUN } from "./small_run.ts";
+import { SMALL_RUN } from "../../support/sim/small_run.ts";
 
 const FAILURE: Finding = { check: "mine", outcome: "fail", text: "" };
 const DRIFT = { kind: "drift", node: "n0", rate: 1, at: 0, until: 1 } as const;

@@ -1,5 +1,5 @@
 import { assertEquals, assertRejects } from "@std/assert";
-import { idleRun, smallRun } from "./small_run.ts";
+import { idleRun, smallRun } from "../../support/sim/small_run.ts";
 
 Deno.test("Simulation: `intervene` validates an action, and returns it with its time", async () => {
   const { simulation } = await idleRun();

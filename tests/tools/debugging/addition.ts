@@ -1,6 +1,6 @@
 /** A stored run of `counter.mjs`. */
 import { fileURLToPath } from "node:url";
-import { message } from "./runs.ts";
+import { message } from "../../support/debugging/runs.ts";
 
 const COUNTER = fileURLToPath(new URL("counter.mjs", import.meta.url));
 

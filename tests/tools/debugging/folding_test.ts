@@ -1,8 +1,8 @@
 /** The lines of a replay that are folded. */
 import { assertEquals } from "@std/assert";
 import { Folding } from "../../../lib/tools/debugging/folding.ts";
-import { upTo } from "../../testing/explain/scripted_run.ts";
-import { read, scriptOf } from "./events.ts";
+import { upTo } from "../../support/explain/scripted_run.ts";
+import { read, scriptOf } from "../../support/debugging/events.ts";
 
 /** Adds a line for each of 40 inputs, and then reveals the last ones. */
 function linesFor(blame: object, showsAll = false): string {

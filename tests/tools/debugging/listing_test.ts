@@ -4,7 +4,13 @@ import type { Conditions } from "../../../lib/testing/explain/pointers.ts";
 import { Filter } from "../../../lib/tools/debugging/filter.ts";
 import { Listing } from "../../../lib/tools/debugging/listing.ts";
 import type { StoredEvent } from "../../../lib/tools/report/store/messages_file.ts";
-import { LOST, numbered, read, send, UNSET_IDS } from "./events.ts";
+import {
+  LOST,
+  numbered,
+  read,
+  send,
+  UNSET_IDS,
+} from "../../support/debugging/events.ts";
 
 function selected(conditions: Conditions, events: StoredEvent[]): number[] {
   const filter = new Filter(conditions);

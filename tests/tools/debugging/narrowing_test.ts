@@ -3,8 +3,8 @@ import { assertEquals } from "@std/assert";
 import type { Conditions } from "../../../lib/testing/explain/pointers.ts";
 import { nextStepsOf } from "../../../lib/tools/debugging/next_steps.ts";
 import { testCommand } from "../../support/test_command.ts";
-import { upTo } from "../../testing/explain/scripted_run.ts";
-import { resultOf } from "../diagnosis/scripted_result.ts";
+import { upTo } from "../../support/explain/scripted_run.ts";
+import { resultOf } from "../../support/diagnosis/scripted_result.ts";
 
 function flagsFor(
   times: number[],

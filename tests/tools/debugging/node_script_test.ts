@@ -1,6 +1,11 @@
 /** The inputs and outputs that `gyre replay` takes from a stored run. */
 import { assertEquals } from "@std/assert";
-import { LOST, scriptOf, send, UNSET_IDS } from "./events.ts";
+import {
+  LOST,
+  scriptOf,
+  send,
+  UNSET_IDS,
+} from "../../support/debugging/events.ts";
 
 Deno.test("script: an id that may be unset doesn't make an input the reply to a lost output", () => {
   const countAwaited = (type: string, fate: object) =>

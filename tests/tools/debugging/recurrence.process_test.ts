@@ -8,9 +8,9 @@ import { Replay } from "../../../lib/tools/debugging/replay.ts";
 import { ReplayView } from "../../../lib/tools/debugging/replay_view.ts";
 import { openRun } from "../../../lib/tools/debugging/stored_run.ts";
 import { plainText } from "../../../lib/util/plain_text.ts";
-import { inFolder } from "../../commands/folder.ts";
+import { inFolder } from "../../support/commands/folder.ts";
 import { test } from "../../support/permissions.ts";
-import { message, RUN, storeOf } from "./runs.ts";
+import { message, RUN, storeOf } from "../../support/debugging/runs.ts";
 
 const TICKER = fileURLToPath(new URL("ticker.mjs", import.meta.url));
 const REPEATED = /has repeated the run/;

@@ -8,9 +8,9 @@ import { Pairing } from "../../../lib/tools/debugging/pairing.ts";
 import { Replay } from "../../../lib/tools/debugging/replay.ts";
 import { ReplayView } from "../../../lib/tools/debugging/replay_view.ts";
 import { openRun } from "../../../lib/tools/debugging/stored_run.ts";
-import { inFolder } from "../../commands/folder.ts";
+import { inFolder } from "../../support/commands/folder.ts";
 import { test } from "../../support/permissions.ts";
-import { message, RUN, storeOf } from "./runs.ts";
+import { message, RUN, storeOf } from "../../support/debugging/runs.ts";
 import { ADDITION, program, start } from "./addition.ts";
 
 test("an interrupted replay doesn't claim to have repeated the run", () =>

@@ -1,9 +1,9 @@
 /** `gyre replay` with a real process. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
-import { inFolder } from "../../commands/folder.ts";
+import { inFolder } from "../../support/commands/folder.ts";
 import { test } from "../../support/permissions.ts";
-import { gyre, message, storeOf } from "./runs.ts";
+import { gyre, message, storeOf } from "../../support/debugging/runs.ts";
 import { ADDITION, program, start } from "./addition.ts";
 
 async function replay(events: object[], args: string[] = [], input = "") {

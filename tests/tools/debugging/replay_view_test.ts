@@ -12,8 +12,8 @@ import {
 } from "../../../lib/tools/debugging/recurrence.ts";
 import type { ReplayEnd } from "../../../lib/tools/debugging/replay.ts";
 import { ReplayView } from "../../../lib/tools/debugging/replay_view.ts";
-import { upTo } from "../../testing/explain/scripted_run.ts";
-import { read, scriptOf, send } from "./events.ts";
+import { upTo } from "../../support/explain/scripted_run.ts";
+import { read, scriptOf, send } from "../../support/debugging/events.ts";
 
 /** Gives a view all inputs of a script. After each, the node sends the messages that `answer` returns. */
 function replay(

@@ -10,7 +10,7 @@ import { LineProcess } from "../../../lib/tools/process/line_process.ts";
 import type { StoredEvent } from "../../../lib/tools/report/store/messages_file.ts";
 import { test } from "../../support/permissions.ts";
 import { replaced } from "../../support/replaced.ts";
-import { read, scriptOf, send } from "./events.ts";
+import { read, scriptOf, send } from "../../support/debugging/events.ts";
 
 /** Returns the messages that a node sends after an input, or "exit". */
 type Answer = (body: Record<string, unknown>) => TimedMessage[] | "exit";

@@ -18,11 +18,11 @@ import {
   TimedLogs,
 } from "../../../lib/tools/report/store/timed_logs.ts";
 import { TestRun } from "../../../lib/tools/runner/run.ts";
-import { inFolder } from "../../commands/folder.ts";
-import { fakeMachine } from "../runner/fake_machine.ts";
+import { inFolder } from "../../support/commands/folder.ts";
+import { fakeMachine } from "../../support/runner/fake_machine.ts";
 import { test } from "../../support/permissions.ts";
 import { root } from "../../support/root.ts";
-import { gyre, message, RUN, storeOf } from "./runs.ts";
+import { gyre, message, RUN, storeOf } from "../../support/debugging/runs.ts";
 import { startGyre } from "../../gallery/gyre.ts";
 
 const EVENTS = [

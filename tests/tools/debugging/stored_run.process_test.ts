@@ -6,9 +6,9 @@ import {
   readMessageTable,
 } from "../../../lib/tools/debugging/read_messages.ts";
 import { checkNode, openRun } from "../../../lib/tools/debugging/stored_run.ts";
-import { inFolder } from "../../commands/folder.ts";
+import { inFolder } from "../../support/commands/folder.ts";
 import { test } from "../../support/permissions.ts";
-import { send } from "./events.ts";
+import { send } from "../../support/debugging/events.ts";
 
 const HEADER = { e: "run", format: 1, nodes: ["n0"], leftOut: {} };
 const LOG = { t: 0, e: "log", node: "n0", text: "hi" };

@@ -7,15 +7,15 @@ import { examine } from "../../../lib/tools/diagnosis/examine.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { testCommand } from "../../support/test_command.ts";
 import { endedRun } from "../../support/verdict_lines.ts";
-import type { Script } from "../../testing/explain/scripted_run.ts";
-import { examined } from "./diagnosed.ts";
+import type { Script } from "../../support/explain/scripted_run.ts";
+import { examined } from "../../support/diagnosis/diagnosed.ts";
 import {
   crashed,
   finding,
   lockedStacks,
   rejection,
   resultOf,
-} from "./scripted_result.ts";
+} from "../../support/diagnosis/scripted_result.ts";
 
 const echo: Script = (run) => run.at(3).operation({ f: "echo" });
 const blameIn = (changes: Partial<TestResult>, script = echo) =>

@@ -5,11 +5,13 @@ import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { testCommand } from "../../support/test_command.ts";
 import { endedRun } from "../../support/verdict_lines.ts";
+import { playScript, type RaftScript } from "../../support/explain/raft_run.ts";
 import {
-  playScript,
-  type RaftScript,
-} from "../../testing/explain/detectors/raft/raft_run.ts";
-import { crashed, finding, rejection, resultOfRun } from "./scripted_result.ts";
+  crashed,
+  finding,
+  rejection,
+  resultOfRun,
+} from "../../support/diagnosis/scripted_result.ts";
 
 const OPTIONS = { ...testCommand(["-w", "lin-kv"]).options, seed: 1 };
 

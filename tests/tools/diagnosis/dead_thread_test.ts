@@ -3,9 +3,13 @@ import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import type { Finding } from "../../../lib/testing/checkers/history.ts";
 import type { ThreadError } from "../../../lib/tools/runner/log_errors.ts";
-import { historyOf } from "../runner/records.ts";
-import { examined } from "./diagnosed.ts";
-import { finding, frame, resultOf } from "./scripted_result.ts";
+import { historyOf } from "../../support/runner/records.ts";
+import { examined } from "../../support/diagnosis/diagnosed.ts";
+import {
+  finding,
+  frame,
+  resultOf,
+} from "../../support/diagnosis/scripted_result.ts";
 
 const CHANGED = "RuntimeError: dictionary changed size during iteration";
 const KEY_ERROR: ThreadError = {

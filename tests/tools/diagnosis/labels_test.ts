@@ -8,9 +8,13 @@ import {
   type Run,
   type Script,
   upTo,
-} from "../../testing/explain/scripted_run.ts";
-import { examined } from "./diagnosed.ts";
-import { finding, frame, resultOf } from "./scripted_result.ts";
+} from "../../support/explain/scripted_run.ts";
+import { examined } from "../../support/diagnosis/diagnosed.ts";
+import {
+  finding,
+  frame,
+  resultOf,
+} from "../../support/diagnosis/scripted_result.ts";
 
 function labelsIn(script: Script, changes: Partial<TestResult>): string[] {
   const { marks } = examined(resultOf(script, changes));

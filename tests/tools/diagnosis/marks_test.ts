@@ -1,7 +1,7 @@
 /** The choice of messages when a failure has more than fit on a screen. */
 import { assertEquals } from "@std/assert";
 import { tableOf } from "../../../lib/tools/runner/trace.ts";
-import { testProgram } from "../runner/test_program.ts";
+import { testProgram } from "../../support/runner/test_program.ts";
 
 Deno.test("marks: of a hanging request's many calls, the last ones are shown, the latest first", async () => {
   const { diagnosis, result } = await testProgram(

@@ -11,10 +11,15 @@ import { waitingMarks } from "../../../lib/tools/diagnosis/waiting_marks.ts";
 import { HOW_TO_PASS_ARGUMENTS } from "../../../lib/tools/diagnosis/notes.ts";
 import type { Note } from "../../../lib/tools/diagnosis/words/note.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
-import type { Step } from "../../testing/checkers/history.ts";
-import type { Script } from "../../testing/explain/scripted_run.ts";
-import { examined } from "./diagnosed.ts";
-import { crashed, finding, nameMarks, resultOf } from "./scripted_result.ts";
+import type { Step } from "../../support/checkers/history.ts";
+import type { Script } from "../../support/explain/scripted_run.ts";
+import { examined } from "../../support/diagnosis/diagnosed.ts";
+import {
+  crashed,
+  finding,
+  nameMarks,
+  resultOf,
+} from "../../support/diagnosis/scripted_result.ts";
 
 const notesIn = (script: Script, changes: Partial<TestResult> = {}) =>
   examined(resultOf(script, changes)).notes;

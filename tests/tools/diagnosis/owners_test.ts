@@ -6,7 +6,7 @@ import {
   play,
   type Run,
   type Script,
-} from "../../testing/explain/scripted_run.ts";
+} from "../../support/explain/scripted_run.ts";
 
 function ownedCalls(script: Script): string[] {
   const owners = findOwners(play(script).table());

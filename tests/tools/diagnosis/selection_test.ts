@@ -10,8 +10,8 @@ import {
   type Run,
   type Script,
   upTo,
-} from "../../testing/explain/scripted_run.ts";
-import { examined } from "./diagnosed.ts";
+} from "../../support/explain/scripted_run.ts";
+import { examined } from "../../support/diagnosis/diagnosed.ts";
 import {
   crashed,
   finding,
@@ -19,7 +19,7 @@ import {
   nameMarks,
   rejection,
   resultOf,
-} from "./scripted_result.ts";
+} from "../../support/diagnosis/scripted_result.ts";
 
 function chosen(script: Script, changes: Partial<TestResult>): number[] {
   return examined(resultOf(script, { causes: [], ...changes })).marks.map((

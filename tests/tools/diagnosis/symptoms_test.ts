@@ -6,9 +6,13 @@ import {
   findSymptoms,
 } from "../../../lib/tools/diagnosis/symptoms.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
-import type { Script } from "../../testing/explain/scripted_run.ts";
-import { examined } from "./diagnosed.ts";
-import { finding, lockedStacks, resultOf } from "./scripted_result.ts";
+import type { Script } from "../../support/explain/scripted_run.ts";
+import { examined } from "../../support/diagnosis/diagnosed.ts";
+import {
+  finding,
+  lockedStacks,
+  resultOf,
+} from "../../support/diagnosis/scripted_result.ts";
 
 const echo: Script = (run) => run.operation({ f: "echo" });
 const hang: Script = (run) =>

@@ -14,7 +14,7 @@ import {
   BuildFailure,
   runTool,
 } from "../../../lib/tools/languages/shared/toolchain.ts";
-import { GO, inFolder } from "../../commands/folder.ts";
+import { GO, inFolder } from "../../support/commands/folder.ts";
 import { test } from "../../support/permissions.ts";
 
 test("Go: a program's own files are found, even after -trimpath or a move", () =>

@@ -28,7 +28,7 @@ import {
 import { rust } from "../../../lib/tools/languages/rust/rust.ts";
 import { readSourceFile } from "../../../lib/tools/languages/source_file.ts";
 import { EMBEDDED } from "../../../lib/util/embedded.ts";
-import { folderWith, posixTest } from "./fakes.ts";
+import { folderWith, posixTest } from "../../support/languages/fakes.ts";
 
 /** Returns the paths of the members that are an empty text, list or object. */
 function emptyMembers(value: unknown, path: string): string[] {

@@ -7,7 +7,7 @@ import { jvm } from "../../../lib/tools/languages/jvm/jvm.ts";
 import { outcome } from "../../support/outcome.ts";
 import { Project } from "../../support/project.ts";
 import { test } from "../../support/permissions.ts";
-import { sitesOf, withProbe } from "./probed.ts";
+import { sitesOf, withProbe } from "../../support/languages/probed.ts";
 
 const ignore = Deno.build.os === "windows";
 

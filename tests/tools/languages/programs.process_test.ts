@@ -15,9 +15,9 @@ import {
   ProgramError,
   UnreadyProgram,
 } from "../../../lib/tools/languages/shared/program_errors.ts";
-import { GO, PYTHON } from "../../commands/folder.ts";
+import { GO, PYTHON } from "../../support/commands/folder.ts";
 import { test } from "../../support/permissions.ts";
-import { folderWith, posixTest, touch } from "./fakes.ts";
+import { folderWith, posixTest, touch } from "../../support/languages/fakes.ts";
 
 const ELF = "\x7fELF";
 const MAIN = "int main() {}";

@@ -31,7 +31,11 @@ import { pathsIn } from "../../../lib/tools/languages/shared/folders.ts";
 import { parseProbeLine } from "../../../lib/tools/languages/shared/probe.ts";
 import { ProgramError } from "../../../lib/tools/languages/shared/program_errors.ts";
 import { sourceAt } from "../../../lib/tools/languages/source.ts";
-import { folderWith, posixTest, sourceIn } from "./fakes.ts";
+import {
+  folderWith,
+  posixTest,
+  sourceIn,
+} from "../../support/languages/fakes.ts";
 
 const VIRTUAL = { directory: "", interleaves: false };
 const EARLY = { ...VIRTUAL, collectsEarly: true };

@@ -10,7 +10,7 @@ import type { Runtime } from "../../../lib/tools/languages/runtime.ts";
 import { rust } from "../../../lib/tools/languages/rust/rust.ts";
 import { Elf } from "../../../lib/tools/languages/shared/elf.ts";
 import { echoInPython } from "../../support/gyre.ts";
-import { PYTHON } from "../process/native/transcript.ts";
+import { PYTHON } from "../../support/process/transcript.ts";
 import { seed } from "../../support/form.ts";
 import { Project } from "../../support/source_project.ts";
 

@@ -8,7 +8,7 @@ import { storedRuns } from "../../../lib/tools/report/store/store.ts";
 import { outcome } from "../../support/outcome.ts";
 import { Project } from "../../support/project.ts";
 import { echoInPython, GYRE } from "../../support/gyre.ts";
-import { PYTHON } from "../process/native/transcript.ts";
+import { PYTHON } from "../../support/process/transcript.ts";
 import { CASES, GO_NODE } from "../../fixtures/leaks/nodes.ts";
 
 const PATIENT = "--max-seconds=600";

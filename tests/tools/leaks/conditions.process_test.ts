@@ -5,9 +5,9 @@ import { verdictLines } from "../../../lib/tools/leaks/words.ts";
 import type { LeakOptions } from "../../../lib/tools/leaks/sample.ts";
 import { PROBE_MARK } from "../../../lib/tools/languages/shared/probe.ts";
 import { test } from "../../support/permissions.ts";
-import { experiment, type Setting } from "./experiment.ts";
-import type { Host, Program } from "./fake_machine.ts";
-import { PLAIN, programOf } from "./fake_nodes.ts";
+import { experiment, type Setting } from "../../support/leaks/experiment.ts";
+import type { Host, Program } from "../../support/leaks/fake_machine.ts";
+import { PLAIN, programOf } from "../../support/leaks/fake_nodes.ts";
 import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
 
 const CALLBACK = { file: "node.go", line: 5 };

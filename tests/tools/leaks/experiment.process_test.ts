@@ -3,9 +3,13 @@ import { assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { compiler } from "../../../lib/tools/languages/rust/build.ts";
 import { test } from "../../support/permissions.ts";
-import { experiment, type Setting } from "./experiment.ts";
-import type { Program } from "./fake_machine.ts";
-import { PLAIN, programOf, type Traits } from "./fake_nodes.ts";
+import { experiment, type Setting } from "../../support/leaks/experiment.ts";
+import type { Program } from "../../support/leaks/fake_machine.ts";
+import {
+  PLAIN,
+  programOf,
+  type Traits,
+} from "../../support/leaks/fake_nodes.ts";
 
 async function textOf(traits: Partial<Traits>, setting: Setting = {}) {
   const program = programOf({ ...PLAIN, ...traits });

@@ -1,8 +1,8 @@
 /** `gyre leaks` with a sample of the generated nodes. The check `seeds` tries them all. */
 import { Random } from "../../../lib/util/random.ts";
 import { test } from "../../support/permissions.ts";
-import { LEAKS, randomTraits } from "./fake_nodes.ts";
-import { ALL_SEEDS, assertVerdicts } from "./generated.ts";
+import { LEAKS, randomTraits } from "../../support/leaks/fake_nodes.ts";
+import { ALL_SEEDS, assertVerdicts } from "../../support/leaks/generated.ts";
 
 /** Returns the first seed of each kind of leak, and the first few without a leak. */
 function sampleOfSeeds(): number[] {

@@ -18,7 +18,7 @@ import { siteTable } from "../../../lib/tools/leaks/by_line/words/sites.ts";
 import { findProgram } from "../../../lib/tools/process/find_program.ts";
 import { outcome } from "../../support/outcome.ts";
 import { Project } from "../../support/project.ts";
-import { sitesOf, withProbe } from "../languages/probed.ts";
+import { sitesOf, withProbe } from "../../support/languages/probed.ts";
 
 function write(project: Project, files: Record<string, string>): void {
   for (const [path, text] of Object.entries(files)) {

@@ -12,7 +12,7 @@ import {
   PROBE_VARIABLE,
 } from "../../../lib/tools/languages/shared/probe.ts";
 import { Project } from "../../support/project.ts";
-import { PYTHON } from "../process/native/transcript.ts";
+import { PYTHON } from "../../support/process/transcript.ts";
 
 /** The objects and bytes of each site, by the text of {@linkcode Program.nameOf}. */
 type Report = Record<string, [objects: number, bytes: number]>;

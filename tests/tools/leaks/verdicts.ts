@@ -28,7 +28,7 @@ const { values } = readTask({
     sample: { help: `only ${SAMPLE.join(", ")}, with one seed` },
     record: {
       help:
-        "store the samples of runs with probes for tests/tools/leaks/rule.process_test.ts",
+        "store the samples of runs with probes for tests/tools/leaks/by_line/rule.process_test.ts",
     },
     seeds: {
       value: "N",

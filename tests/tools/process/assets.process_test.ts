@@ -11,7 +11,7 @@ import {
 import { test } from "../../support/permissions.ts";
 import { replaced } from "../../support/replaced.ts";
 import { root } from "../../support/root.ts";
-import { folderWith, posixTest } from "../languages/fakes.ts";
+import { folderWith, posixTest } from "../../support/languages/fakes.ts";
 
 /** Pretends that the checkout has only some files, with their times. */
 function checkoutWith(times: Record<string, number>) {

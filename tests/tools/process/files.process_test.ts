@@ -19,7 +19,7 @@ import {
 } from "../../../lib/tools/process/run_folder.ts";
 import { test } from "../../support/permissions.ts";
 import { replaced } from "../../support/replaced.ts";
-import { folderWith, posixTest } from "../languages/fakes.ts";
+import { folderWith, posixTest } from "../../support/languages/fakes.ts";
 
 posixTest("files survive packing, and only scripts become executable", () => {
   const source = folderWith({

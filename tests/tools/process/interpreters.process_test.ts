@@ -13,7 +13,11 @@ import {
   interpretOnWindows,
 } from "../../../lib/tools/process/interpreters.ts";
 import { replaced } from "../../support/replaced.ts";
-import { folderWith, posixTest, withVariables } from "../languages/fakes.ts";
+import {
+  folderWith,
+  posixTest,
+  withVariables,
+} from "../../support/languages/fakes.ts";
 
 const TOY: Scripts = { files: /\.toy$/, interpreter: ["toy", "-q"] };
 const TOOLS = {

@@ -15,8 +15,11 @@ import {
 } from "../../../lib/tools/process/open_machine.ts";
 import { test } from "../../support/permissions.ts";
 import { replaced } from "../../support/replaced.ts";
-import { folderWith } from "../languages/fakes.ts";
-import { type FakeProcess, fakeProcesses } from "../system/fake_processes.ts";
+import { folderWith } from "../../support/languages/fakes.ts";
+import {
+  type FakeProcess,
+  fakeProcesses,
+} from "../../support/system/fake_processes.ts";
 
 /** Starts a node whose tree has some programs. Its timers fire only through `fire`. */
 async function start(

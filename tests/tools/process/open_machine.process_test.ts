@@ -7,8 +7,14 @@ import {
 } from "../../../lib/tools/process/open_machine.ts";
 import { VirtualTime } from "../../../lib/tools/process/virtual_time.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
-import { call, ERRNO_AT, store } from "./wasi/assembler.ts";
-import { CLOCK, DATA_AT, STDERR, withProgram, write } from "./wasi/programs.ts";
+import { call, ERRNO_AT, store } from "../../support/process/assembler.ts";
+import {
+  CLOCK,
+  DATA_AT,
+  STDERR,
+  withProgram,
+  write,
+} from "../../support/process/wasi_programs.ts";
 
 /** Logs the wall clock and the process id. */
 const PROGRAM = [

@@ -16,7 +16,11 @@ import {
 } from "../../../lib/tools/process/program_file.ts";
 import { system } from "../../../lib/tools/system/system.ts";
 import { replaced } from "../../support/replaced.ts";
-import { folderWith, posixTest, withVariables } from "../languages/fakes.ts";
+import {
+  folderWith,
+  posixTest,
+  withVariables,
+} from "../../support/languages/fakes.ts";
 
 function problemWith(text: string, name = "node", mode = 0o755) {
   const path = join(folderWith({ [name]: text }), name);

@@ -7,7 +7,7 @@ import type {
 } from "../../../lib/tools/languages/shared/observer.ts";
 import { Recorder } from "../../../lib/tools/process/recorder.ts";
 import { test } from "../../support/permissions.ts";
-import { folderWith } from "../languages/fakes.ts";
+import { folderWith } from "../../support/languages/fakes.ts";
 
 const reader: MemoryReader = {
   unwind: (writer) => "args" in writer ? [...writer.args] : [],

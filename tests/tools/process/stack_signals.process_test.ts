@@ -10,7 +10,7 @@ import type { ProcessTree } from "../../../lib/tools/system/interface.ts";
 import { system } from "../../../lib/tools/system/system.ts";
 import { test } from "../../support/permissions.ts";
 import { replaced } from "../../support/replaced.ts";
-import { folderWith } from "../languages/fakes.ts";
+import { folderWith } from "../../support/languages/fakes.ts";
 
 test("an executable is read only for the first signal", {
   ignore: !system.hasSignals,

@@ -1,8 +1,8 @@
 /** `gyre sim` gives a faulty node its fix, and passes one that follows it to the letter. The gallery has the wording. */
 import { assert, assertEquals } from "@std/assert";
-import { sim } from "../search/fake_sim.ts";
-import { assertSameCausesOfTest } from "../diagnosis/oddities.ts";
-import type { FakeProgram } from "../runner/fake_machine.ts";
+import { sim } from "../../support/search/fake_sim.ts";
+import { assertSameCausesOfTest } from "../../support/diagnosis/oddities.ts";
+import type { FakeProgram } from "../../support/runner/fake_machine.ts";
 import { byForm } from "../../support/form.ts";
 import { test } from "../../support/permissions.ts";
 import {
@@ -23,7 +23,7 @@ import {
   strictCounter,
   synced,
   tellAll,
-} from "./advice_nodes.ts";
+} from "../../support/report/advice_nodes.ts";
 import type { Diagnosed } from "../../../lib/tools/diagnosis/diagnose.ts";
 
 /** The seeds that a corrected node must pass. The mistake must show in them, too. */

@@ -21,11 +21,11 @@ import {
   guardConsole,
 } from "../../../lib/tools/report/terminal/safe_console.ts";
 import { reportUncaught } from "../../../lib/tools/report/terminal/unexpected_error.ts";
-import { checkTable } from "../../commands/check_table.ts";
+import { checkTable } from "../../support/commands/check_table.ts";
 import { test } from "../../support/permissions.ts";
 import { replaced } from "../../support/replaced.ts";
 import { resultWith, storedIn } from "../../support/results.ts";
-import { testOn } from "./test_on.ts";
+import { testOn } from "../../support/report/test_on.ts";
 
 Deno.test("formatter: headings rank below the report's own, and known languages get colours", () => {
   assertEquals(

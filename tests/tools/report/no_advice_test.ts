@@ -2,8 +2,8 @@
 import { assert, assertStringIncludes } from "@std/assert";
 import type { Remedy } from "../../../lib/testing/explain/detectors/cause.ts";
 import type { KINDS_OF_RAFT } from "../../gallery/claims/coverage.ts";
-import type { FakeProgram, Fields } from "../runner/fake_machine.ts";
-import { testProgram } from "../runner/test_program.ts";
+import type { FakeProgram, Fields } from "../../support/runner/fake_machine.ts";
+import { testProgram } from "../../support/runner/test_program.ts";
 import {
   broadcast,
   type Call,
@@ -20,7 +20,7 @@ import {
   retrying,
   strictCounter,
   tellAll,
-} from "./advice_nodes.ts";
+} from "../../support/report/advice_nodes.ts";
 
 interface Opposite {
   /** The node's real mistake. */

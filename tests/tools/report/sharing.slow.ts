@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { answer } from "../../../lib/tools/report/pages/store_server.ts";
-import { inFolder } from "../../commands/folder.ts";
+import { inFolder } from "../../support/commands/folder.ts";
 import { latestRun } from "../../support/latest_run.ts";
 import { type Outcome, outcome } from "../../support/outcome.ts";
 import { test } from "../../support/permissions.ts";

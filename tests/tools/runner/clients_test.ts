@@ -3,8 +3,8 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { clientOf } from "../../../lib/testing/explain/messages/message.ts";
 import { toTraceLines } from "../../../lib/tools/runner/trace.ts";
 import { everyNth } from "../../support/form.ts";
-import type { FakeProgram, Fields } from "./fake_machine.ts";
-import { testProgram } from "./test_program.ts";
+import type { FakeProgram, Fields } from "../../support/runner/fake_machine.ts";
+import { testProgram } from "../../support/runner/test_program.ts";
 
 /** Runs `gyre test`. By default it has one node, and takes 3 s. */
 const test = (line: string, program: FakeProgram) =>

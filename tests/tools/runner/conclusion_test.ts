@@ -8,7 +8,12 @@ import {
   isCertainFailure,
   provenFailures,
 } from "../../../lib/tools/runner/conclusion.ts";
-import { historyOf, REFUSED, SILENT, times } from "./records.ts";
+import {
+  historyOf,
+  REFUSED,
+  SILENT,
+  times,
+} from "../../support/runner/records.ts";
 
 const FAILED: Finding = {
   check: "own",

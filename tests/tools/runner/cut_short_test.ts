@@ -7,9 +7,9 @@ import {
   every,
   retrying,
   tellAll,
-} from "../report/advice_nodes.ts";
-import type { FakeProgram, Fields } from "./fake_machine.ts";
-import { testProgram } from "./test_program.ts";
+} from "../../support/report/advice_nodes.ts";
+import type { FakeProgram, Fields } from "../../support/runner/fake_machine.ts";
+import { testProgram } from "../../support/runner/test_program.ts";
 
 const counting: FakeProgram = () => {
   let id = 0;

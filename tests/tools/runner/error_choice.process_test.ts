@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { LogErrors } from "../../../lib/tools/runner/log_errors.ts";
 import { test } from "../../support/permissions.ts";
-import { times } from "./records.ts";
+import { times } from "../../support/runner/records.ts";
 
 const THREAD = "Exception in thread Thread-1:";
 const TRACEBACK = [

@@ -14,7 +14,7 @@ import {
   resultOf,
   SILENT,
   times,
-} from "./records.ts";
+} from "../../support/runner/records.ts";
 
 const CUT = messageOf("n0", "n1", {}, { lost: "partition" });
 

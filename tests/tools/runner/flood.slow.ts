@@ -1,9 +1,13 @@
 /** Correct nodes that send tens of thousands of messages are no flood. */
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch } from "node:assert/strict";
-import { broadcast, every, tellAll } from "../report/advice_nodes.ts";
-import type { FakeProgram } from "./fake_machine.ts";
-import { testProgram } from "./test_program.ts";
+import {
+  broadcast,
+  every,
+  tellAll,
+} from "../../support/report/advice_nodes.ts";
+import type { FakeProgram } from "../../support/runner/fake_machine.ts";
+import { testProgram } from "../../support/runner/test_program.ts";
 
 const VIRTUAL = "3b --virtual-time --time-limit 2 --recovery-time 1";
 

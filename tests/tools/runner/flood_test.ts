@@ -1,10 +1,15 @@
 /** Nodes that flood each other, and correct nodes that send as much. */
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
-import { broadcast, every, refusing, tellAll } from "../report/advice_nodes.ts";
+import {
+  broadcast,
+  every,
+  refusing,
+  tellAll,
+} from "../../support/report/advice_nodes.ts";
 import { isFull } from "../../support/form.ts";
-import type { FakeProgram } from "./fake_machine.ts";
-import { testProgram } from "./test_program.ts";
+import type { FakeProgram } from "../../support/runner/fake_machine.ts";
+import { testProgram } from "../../support/runner/test_program.ts";
 
 const VIRTUAL = "3b --virtual-time --time-limit 2 --recovery-time 1";
 

@@ -1,9 +1,12 @@
 /** Requests that hang for good, and correct nodes that only seem to hang. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { assertMatch, sim } from "../search/fake_sim.ts";
+import { assertMatch, sim } from "../../support/search/fake_sim.ts";
 import { test } from "../../support/permissions.ts";
-import type { FakeNode, FakeProgram } from "./fake_machine.ts";
-import { testProgram } from "./test_program.ts";
+import type {
+  FakeNode,
+  FakeProgram,
+} from "../../support/runner/fake_machine.ts";
+import { testProgram } from "../../support/runner/test_program.ts";
 
 const NEVER = new Promise<never>(() => {});
 

@@ -3,7 +3,7 @@ import {
   isMistake,
   LoggedMistakes,
 } from "../../../lib/tools/runner/logged_mistakes.ts";
-import { testProgram } from "./test_program.ts";
+import { testProgram } from "../../support/runner/test_program.ts";
 
 Deno.test("a run keeps its first three warnings that differ in more than numbers", () => {
   const mistakes = new LoggedMistakes();

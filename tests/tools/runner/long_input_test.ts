@@ -1,7 +1,7 @@
 /** The verdict on an input line that was too long for Go's scanner. */
 import { assert, assertStringIncludes } from "@std/assert";
 import { doesNotMatch } from "node:assert/strict";
-import { testProgram } from "./test_program.ts";
+import { testProgram } from "../../support/runner/test_program.ts";
 
 const TOO_LONG = "bufio.Scanner: token too long";
 

@@ -5,7 +5,7 @@ import { drawPartition, Nemesis } from "../../../lib/tools/runner/nemesis.ts";
 import type { TestOptions } from "../../../lib/tools/runner/options.ts";
 import { ScriptedNemesis } from "../../../lib/tools/runner/scripted_nemesis.ts";
 import { Random } from "../../../lib/util/random.ts";
-import { optionsOf } from "./records.ts";
+import { optionsOf } from "../../support/runner/records.ts";
 
 const FIVE = ["a", "b", "c", "d", "e"];
 

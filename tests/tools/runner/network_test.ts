@@ -10,7 +10,7 @@ import {
 import { askOnce } from "../../../lib/tools/runner/set_up.ts";
 import { blameThreads } from "../../../lib/tools/runner/threads/collisions.ts";
 import { Random } from "../../../lib/util/random.ts";
-import { ManualScheduler } from "./manual_scheduler.ts";
+import { ManualScheduler } from "../../support/runner/manual_scheduler.ts";
 
 function setUp(meanMs = 0) {
   const time = new ManualScheduler();

@@ -7,7 +7,7 @@ import { VirtualTime } from "../../../lib/tools/process/virtual_time.ts";
 import { TestNetwork } from "../../../lib/tools/runner/network.ts";
 import { Processes } from "../../../lib/tools/runner/processes.ts";
 import { Random } from "../../../lib/util/random.ts";
-import { optionsOf } from "./records.ts";
+import { optionsOf } from "../../support/runner/records.ts";
 
 const REPLY = '{"src":"n0","dest":"n1","body":{}}';
 

@@ -5,7 +5,7 @@ import { latestRun } from "../../support/latest_run.ts";
 import { main } from "../../../lib/commands/test/main.ts";
 import { runMain } from "../../support/run_script.ts";
 import { test } from "../../support/permissions.ts";
-import { gyreTest, nodeArguments } from "./program.ts";
+import { gyreTest, nodeArguments } from "../../support/runner/program.ts";
 
 const posix = Deno.build.os !== "windows";
 

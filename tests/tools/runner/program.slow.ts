@@ -8,7 +8,7 @@ import {
   nodeArguments,
   startGyreTest,
   verdictOf,
-} from "./program.ts";
+} from "../../support/runner/program.ts";
 
 const posix = Deno.build.os !== "windows";
 const BRIEFLY = "--node-count 2 --rate 20 --time-limit 1 --recovery-time 1";

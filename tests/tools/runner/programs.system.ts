@@ -10,7 +10,7 @@ import { outcome } from "../../support/outcome.ts";
 import programs from "../../fixtures/verdicts/programs.json" with {
   type: "json",
 };
-import { gyreTest } from "./program.ts";
+import { gyreTest } from "../../support/runner/program.ts";
 
 const maelstrom = Deno.env.get("MAELSTROM");
 /** The tests mostly wait, but Maelstrom needs the processor. */

@@ -5,7 +5,7 @@ import { TestRun } from "../../../lib/tools/runner/run.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { byForm, seed as firstSeed } from "../../support/form.ts";
 import { testCommand } from "../../support/test_command.ts";
-import { fakeMachine } from "./fake_machine.ts";
+import { fakeMachine } from "../../support/runner/fake_machine.ts";
 import { type Fate, sloppyNode } from "./sloppy_nodes.ts";
 
 const SEEDS = byForm(100, 2000);

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { Mailbox } from "../../../lib/tools/runner/mailbox.ts";
 import { StartGate } from "../../../lib/tools/runner/start_gate.ts";
-import { ManualScheduler } from "./manual_scheduler.ts";
+import { ManualScheduler } from "../../support/runner/manual_scheduler.ts";
 
 Deno.test("a mailbox sleeps whole milliseconds for its first item, and even earlier items wait meanwhile", async () => {
   const time = new ManualScheduler();

@@ -6,8 +6,11 @@ import {
   LoneNode,
   type Reaction,
 } from "../../../lib/tools/runner/reaction.ts";
-import { fakeMachine, type FakeProgram } from "./fake_machine.ts";
-import { optionsOf } from "./records.ts";
+import {
+  fakeMachine,
+  type FakeProgram,
+} from "../../support/runner/fake_machine.ts";
+import { optionsOf } from "../../support/runner/records.ts";
 
 const NEVER = new Promise<never>(() => {});
 

@@ -9,7 +9,7 @@ import {
   toTraceEvents,
   toTraceLines,
 } from "../../../lib/tools/runner/trace.ts";
-import { faultOf, messageOf, resultOf } from "./records.ts";
+import { faultOf, messageOf, resultOf } from "../../support/runner/records.ts";
 
 Deno.test("lag counts the time by which timers are more than 2 ms late", () => {
   let nowUs = 1000;

@@ -5,7 +5,7 @@ import {
   TestNetwork,
 } from "../../../lib/tools/runner/network.ts";
 import { Random } from "../../../lib/util/random.ts";
-import { ManualScheduler } from "./manual_scheduler.ts";
+import { ManualScheduler } from "../../support/runner/manual_scheduler.ts";
 
 /** Returns the rejection of a line from n0, if c0 is gone and c1 isn't. */
 function rejectionOf(line: string, isGyreOnlyWorkload = false) {

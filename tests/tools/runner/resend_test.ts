@@ -5,7 +5,7 @@ import { VirtualTime } from "../../../lib/tools/process/virtual_time.ts";
 import { TestNetwork } from "../../../lib/tools/runner/network.ts";
 import { Resender } from "../../../lib/tools/runner/resend.ts";
 import { Random } from "../../../lib/util/random.ts";
-import { historyOf, SILENT } from "./records.ts";
+import { historyOf, SILENT } from "../../support/runner/records.ts";
 
 interface Behaviour {
   replyMs?: number;

@@ -9,9 +9,12 @@ import {
   beganDuring,
   RetryLoops,
 } from "../../../lib/tools/runner/retry_loops.ts";
-import { NEVER } from "../report/advice_nodes.ts";
-import type { FakeNode, FakeProgram } from "./fake_machine.ts";
-import { testProgram } from "./test_program.ts";
+import { NEVER } from "../../support/report/advice_nodes.ts";
+import type {
+  FakeNode,
+  FakeProgram,
+} from "../../support/runner/fake_machine.ts";
+import { testProgram } from "../../support/runner/test_program.ts";
 
 const TEST = "4 --virtual-time --time-limit 8 --recovery-time 1";
 

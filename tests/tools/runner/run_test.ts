@@ -2,8 +2,11 @@
 import { assert, assertEquals } from "@std/assert";
 import type { TestOptions } from "../../../lib/tools/runner/options.ts";
 import { TestRun } from "../../../lib/tools/runner/run.ts";
-import { fakeMachine, type FakeProgram } from "./fake_machine.ts";
-import { optionsOf } from "./records.ts";
+import {
+  fakeMachine,
+  type FakeProgram,
+} from "../../support/runner/fake_machine.ts";
+import { optionsOf } from "../../support/runner/records.ts";
 
 const NEVER = new Promise<never>(() => {});
 const echoes: FakeProgram = () => ({ echo }) => ({ echo });

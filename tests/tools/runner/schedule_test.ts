@@ -6,7 +6,7 @@ import { Nemesis } from "../../../lib/tools/runner/nemesis.ts";
 import { TestNetwork } from "../../../lib/tools/runner/network.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { testCommand } from "../../support/test_command.ts";
-import { ManualScheduler } from "./manual_scheduler.ts";
+import { ManualScheduler } from "../../support/runner/manual_scheduler.ts";
 
 function optionsOf(args: string, seed = 1) {
   return { ...testCommand(args.split(" ")).options, seed };

@@ -10,7 +10,10 @@ import {
 } from "../../../lib/tools/search/programs/draw_run.ts";
 import { playRun } from "../../../lib/tools/search/programs/play_run.ts";
 import { testCommand } from "../../support/test_command.ts";
-import { fakeMachine, type FakeProgram } from "./fake_machine.ts";
+import {
+  fakeMachine,
+  type FakeProgram,
+} from "../../support/runner/fake_machine.ts";
 
 function testOf(args: string) {
   return testCommand(args.split(" ")).options;

@@ -1,6 +1,10 @@
 /** A node for each workload that is mostly right, but slow, and that makes mistakes at random. */
 import type { Random } from "../../../lib/util/random.ts";
-import type { FakeNode, FakeProgram, Fields } from "./fake_machine.ts";
+import type {
+  FakeNode,
+  FakeProgram,
+  Fields,
+} from "../../support/runner/fake_machine.ts";
 
 /** The treatment of a reply that is ready. */
 export type Fate = "send" | "refuse" | "drop";

@@ -4,7 +4,7 @@ import { TestRun } from "../../../lib/tools/runner/run.ts";
 import { cutsInTwo } from "../../../lib/tools/runner/splits.ts";
 import { findSplittingSeed } from "../../../lib/tools/runner/splitting_seed.ts";
 import { testCommand } from "../../support/test_command.ts";
-import { fakeMachine } from "./fake_machine.ts";
+import { fakeMachine } from "../../support/runner/fake_machine.ts";
 
 const SEEDS = Array.from({ length: 24 }, (_, i) => i);
 

@@ -4,7 +4,7 @@
  */
 import table from "../../fixtures/verdicts/table.json" with { type: "json" };
 import { readTask, usageError } from "../../../scripts/options.ts";
-import { verdictOf } from "./program.ts";
+import { verdictOf } from "../../support/runner/program.ts";
 
 const TASK = {
   name: "deno task verify verdicts",

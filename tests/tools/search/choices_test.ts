@@ -10,7 +10,7 @@ import {
   problemText,
 } from "../../../lib/tools/search/short_run.ts";
 import { stopClock } from "../../support/stopped_clock.ts";
-import { messageOf, resultOf } from "../runner/records.ts";
+import { messageOf, resultOf } from "../../support/runner/records.ts";
 import {
   engineOf,
   FAILS,

@@ -3,10 +3,15 @@ import { assertEquals } from "@std/assert";
 import { mayBeDelay } from "../../../lib/tools/search/delays.ts";
 import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
-import { faultOf, historyOf, resultOf, SILENT } from "../runner/records.ts";
+import {
+  faultOf,
+  historyOf,
+  resultOf,
+  SILENT,
+} from "../../support/runner/records.ts";
 import { FAILS, WRONG } from "./made_up_runs.ts";
-import type { FakeProgram } from "../runner/fake_machine.ts";
-import { testProgram } from "../runner/test_program.ts";
+import type { FakeProgram } from "../../support/runner/fake_machine.ts";
+import { testProgram } from "../../support/runner/test_program.ts";
 
 /** Sends each value to its peers once, after a wait. */
 const sendsOnce = (waitMs: number): FakeProgram => (node) => {

@@ -17,7 +17,7 @@ import {
   messageOf,
   resultOf,
   SILENT,
-} from "../runner/records.ts";
+} from "../../support/runner/records.ts";
 import { FAILS, raceAt, WRONG } from "./made_up_runs.ts";
 
 const REJECTED: Rejection = {

@@ -18,7 +18,7 @@ import {
   REFUSED,
   resultOf,
   SILENT,
-} from "../runner/records.ts";
+} from "../../support/runner/records.ts";
 
 export const WRONG: Finding = {
   check: "echo",

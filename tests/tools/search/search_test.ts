@@ -30,7 +30,7 @@ import {
   optionsOf,
   REFUSED,
   times,
-} from "../runner/records.ts";
+} from "../../support/runner/records.ts";
 import {
   engineOf,
   FAILS,

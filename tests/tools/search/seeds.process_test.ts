@@ -4,8 +4,11 @@ import { ProgramEngine } from "../../../lib/tools/search/programs/engine.ts";
 import { playRun } from "../../../lib/tools/search/programs/play_run.ts";
 import { Seeds } from "../../../lib/tools/search/seeds.ts";
 import { test } from "../../support/permissions.ts";
-import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
-import { read } from "./fake_sim.ts";
+import {
+  fakeMachine,
+  type FakeProgram,
+} from "../../support/runner/fake_machine.ts";
+import { read } from "../../support/search/fake_sim.ts";
 
 const echoes: FakeProgram = () => ({ echo }) => ({ echo });
 

@@ -13,17 +13,14 @@ import {
 import { Seeds } from "../../../lib/tools/search/seeds.ts";
 import { Successes } from "../../../lib/tools/search/successes.ts";
 import { WorkerError } from "../../../lib/tools/search/watched_worker.ts";
-import {
-  playScript,
-  type RaftScript,
-} from "../../testing/explain/detectors/raft/raft_run.ts";
+import { playScript, type RaftScript } from "../../support/explain/raft_run.ts";
 import {
   historyOf,
   optionsOf,
   REFUSED,
   resultOf,
   times,
-} from "../runner/records.ts";
+} from "../../support/runner/records.ts";
 import {
   engineOf,
   FAILS,

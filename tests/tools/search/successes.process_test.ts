@@ -1,8 +1,8 @@
 /** A search passes only if its requests succeed. */
 import { assertEquals } from "@std/assert";
-import type { FakeProgram } from "../runner/fake_machine.ts";
+import type { FakeProgram } from "../../support/runner/fake_machine.ts";
 import { test } from "../../support/permissions.ts";
-import { assertMatch, sim } from "./fake_sim.ts";
+import { assertMatch, sim } from "../../support/search/fake_sim.ts";
 
 const REFUSAL = { type: "error", code: 11 };
 

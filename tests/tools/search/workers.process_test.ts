@@ -5,7 +5,7 @@ import { Workers } from "../../../lib/tools/search/workers.ts";
 import { deferred } from "../../../lib/util/deferred.ts";
 import { WholeFloat } from "../../../lib/util/whole_float.ts";
 import { test } from "../../support/permissions.ts";
-import { historyOf, resultOf } from "../runner/records.ts";
+import { historyOf, resultOf } from "../../support/runner/records.ts";
 import { WRONG } from "./made_up_runs.ts";
 
 test("a further job waits for the first worker that is idle, and the end rejects all jobs", async () => {

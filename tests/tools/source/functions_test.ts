@@ -8,7 +8,7 @@ import {
   findSource,
   hasForeignCode,
 } from "../../../lib/tools/source/sources.ts";
-import { outlined, sourcesOf } from "./sources.ts";
+import { outlined, sourcesOf } from "../../support/source/sources.ts";
 
 const functionsIn = (file: string, ...lines: string[]) =>
   new Functions(file, lines);

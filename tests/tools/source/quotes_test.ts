@@ -6,7 +6,7 @@ import type { SourceMark } from "../../../lib/tools/diagnosis/story/story.ts";
 import { markAt } from "../../../lib/tools/source/quote.ts";
 import { chooseQuotes } from "../../../lib/tools/source/quotes.ts";
 import { linesOf } from "../../../lib/tools/source/span.ts";
-import { block, mark, outlined, PYTHON } from "./sources.ts";
+import { block, mark, outlined, PYTHON } from "../../support/source/sources.ts";
 
 function choose(marks: SourceMark[], blocks: Block[] = [], text = PYTHON) {
   const source = outlined("node.py", text);

@@ -24,7 +24,7 @@ import {
   neverTells,
   observe,
   overwrites,
-} from "./observed.ts";
+} from "../../support/source_lines/observed.ts";
 
 const folder = temporaryFolder();
 const { signal } = new AbortController();

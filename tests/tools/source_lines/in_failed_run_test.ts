@@ -12,7 +12,11 @@ import {
   NoLines,
   wantsUnusedCode,
 } from "../../../lib/tools/source_lines/repeat.ts";
-import { BROADCAST, neverTells, observe } from "./observed.ts";
+import {
+  BROADCAST,
+  neverTells,
+  observe,
+} from "../../support/source_lines/observed.ts";
 
 /** Returns a run in which some nodes send one message each. */
 function run(senders: string[], fields = {}): Repeat {

@@ -1,7 +1,7 @@
 /** The order in which the steps of a failure lead to code. */
 import { assertEquals } from "@std/assert";
 import { findLeads } from "../../../lib/tools/source_lines/leads.ts";
-import type { FakeProgram } from "../runner/fake_machine.ts";
+import type { FakeProgram } from "../../support/runner/fake_machine.ts";
 import {
   BROADCAST,
   COUNTER,
@@ -9,7 +9,7 @@ import {
   neverTells,
   observe,
   overwrites,
-} from "./observed.ts";
+} from "../../support/source_lines/observed.ts";
 
 /** Returns each kind of lead once, in the order of its first appearance. */
 async function leadsOf(args: string, program: FakeProgram): Promise<string> {

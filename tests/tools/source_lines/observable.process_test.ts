@@ -16,7 +16,11 @@ import {
   listObservableRuntimes,
 } from "../../../lib/tools/source_lines/observable.ts";
 import type { Repeat } from "../../../lib/tools/source_lines/places.ts";
-import { folderWith, posixTest, sourceIn } from "../languages/fakes.ts";
+import {
+  folderWith,
+  posixTest,
+  sourceIn,
+} from "../../support/languages/fakes.ts";
 
 const PROGRAMS = {
   "python3": "\x7fELF",

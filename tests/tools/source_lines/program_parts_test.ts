@@ -4,7 +4,7 @@ import {
   type Part,
   ProgramText,
 } from "../../../lib/tools/source_lines/program_text.ts";
-import { outlined } from "../source/sources.ts";
+import { outlined } from "../../support/source/sources.ts";
 
 function textOf(files: Record<string, string>): ProgramText {
   return new ProgramText(

@@ -1,7 +1,7 @@
 /** Repeats that don't show the lines of a failure, and the reasons that users get. */
 import { join } from "node:path";
-import { testOn } from "../report/test_on.ts";
-import { withLines } from "../report/reports.ts";
+import { testOn } from "../../support/report/test_on.ts";
+import { withLines } from "../../support/report/reports.ts";
 import { endedRun } from "../../support/verdict_lines.ts";
 import { assertEquals } from "@std/assert";
 import { UnbuiltProgram } from "../../../lib/tools/languages/shared/program_errors.ts";
@@ -14,7 +14,7 @@ import {
 } from "../../../lib/tools/source_lines/repeat.ts";
 import type { ObservedProcess } from "../../../lib/tools/source_lines/observed_run.ts";
 import { testCommand } from "../../support/test_command.ts";
-import { inFolder } from "../../commands/folder.ts";
+import { inFolder } from "../../support/commands/folder.ts";
 import { test } from "../../support/permissions.ts";
 import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
 import { examine, type Failed } from "../../../lib/tools/diagnosis/examine.ts";

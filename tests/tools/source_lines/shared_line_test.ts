@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import type { ObservedProcess } from "../../../lib/tools/source_lines/observed_run.ts";
 import { findSharedLinePrinter } from "../../../lib/tools/source_lines/shared_line.ts";
 import { openSourceFiles } from "../../../lib/tools/source_lines/source_files.ts";
-import { rejection } from "../diagnosis/scripted_result.ts";
+import { rejection } from "../../support/diagnosis/scripted_result.ts";
 
 /**
  * Returns the file that is blamed for a line that starts with a "tell". Each

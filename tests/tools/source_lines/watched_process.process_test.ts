@@ -23,7 +23,7 @@ import {
 } from "../../../lib/tools/source_lines/watched_process.ts";
 import { deferred } from "../../../lib/util/deferred.ts";
 import { test } from "../../support/permissions.ts";
-import { folderWith } from "../languages/fakes.ts";
+import { folderWith } from "../../support/languages/fakes.ts";
 
 const STACK = ["goroutine 1 [running]:", "main.f()", "\t/a.go:5 +0x1"];
 

@@ -1,6 +1,6 @@
 /** Time for tests with fake processes and a fake server. */
 import { nextMacrotask } from "../../../lib/testing/unit/macrotask.ts";
-import { virtualTimers } from "../../protocols/nats/fake_client.ts";
+import { virtualTimers } from "../../support/nats/fake_client.ts";
 import { replaced } from "../../support/replaced.ts";
 
 /** Lets the streams of a fake process pass on their data. */

@@ -6,9 +6,16 @@ import { ConnectionFailure } from "../../../lib/protocols/nats/connection.ts";
 import { INIT_SENDER } from "../../../lib/protocols/nats/init.ts";
 import { readLogin } from "../../../lib/protocols/nats/login.ts";
 import { Host, type HostOptions } from "../../../lib/tools/up/host.ts";
-import { FakeClient } from "../../protocols/nats/fake_client.ts";
-import { folderWith, posixTest, withVariables } from "../languages/fakes.ts";
-import { type FakeProcess, fakeProcesses } from "../system/fake_processes.ts";
+import { FakeClient } from "../../support/nats/fake_client.ts";
+import {
+  folderWith,
+  posixTest,
+  withVariables,
+} from "../../support/languages/fakes.ts";
+import {
+  type FakeProcess,
+  fakeProcesses,
+} from "../../support/system/fake_processes.ts";
 import { settle, timers } from "./fakes.ts";
 
 /** Starts and stops a host. Its first attempt to connect fails with the code `refusal`, if that is given. */

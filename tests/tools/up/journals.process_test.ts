@@ -11,8 +11,8 @@ import { clusterNameOf } from "../../../lib/protocols/raft/identity.ts";
 import { labelJournal } from "../../../lib/tools/up/journal_label.ts";
 import { describeWait, Recovery } from "../../../lib/tools/up/recovery.ts";
 import { test } from "../../support/permissions.ts";
-import { folderWith } from "../languages/fakes.ts";
-import { announced } from "./announcements.ts";
+import { folderWith } from "../../support/languages/fakes.ts";
+import { announced } from "../../support/up/announcements.ts";
 
 const nodeIds = ["n1", "n2", "n3"];
 const BLANK = { waiting: "no data", pendingRpcs: 0, ageMs: 0 };

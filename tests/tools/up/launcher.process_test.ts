@@ -5,12 +5,15 @@ import { ask } from "../../../lib/tools/up/ask.ts";
 import { Launcher } from "../../../lib/tools/up/launcher.ts";
 import { startServer } from "../../../lib/tools/up/server.ts";
 import { serveServices } from "../../../lib/tools/up/services.ts";
-import { FakeClient, SUBJECTS } from "../../protocols/nats/fake_client.ts";
+import { FakeClient, SUBJECTS } from "../../support/nats/fake_client.ts";
 import { test } from "../../support/permissions.ts";
 import { replaced } from "../../support/replaced.ts";
 import { stopClock } from "../../support/stopped_clock.ts";
-import { folderWith, withVariables } from "../languages/fakes.ts";
-import { type FakeProcess, fakeProcesses } from "../system/fake_processes.ts";
+import { folderWith, withVariables } from "../../support/languages/fakes.ts";
+import {
+  type FakeProcess,
+  fakeProcesses,
+} from "../../support/system/fake_processes.ts";
 import { settle, timers } from "./fakes.ts";
 
 const line = (src: string, dest: string, body: object) =>

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
 import { decideStep } from "../../../lib/tools/up/recovery_step.ts";
-import { announced } from "./announcements.ts";
+import { announced } from "../../support/up/announcements.ts";
 
 const source = { id: "n1", cluster: "old", number: 1 };
 

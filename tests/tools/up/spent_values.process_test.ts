@@ -9,7 +9,7 @@ import {
 } from "../../../lib/protocols/nats/recover_value.ts";
 import { SpentValues } from "../../../lib/tools/up/spent_values.ts";
 import { test } from "../../support/permissions.ts";
-import { announced, type Group } from "./announcements.ts";
+import { announced, type Group } from "../../support/up/announcements.ts";
 
 /** The disk of n1. */
 function disk() {

@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
 import { describeWait } from "../../../lib/tools/up/recovery.ts";
 import { summarize } from "../../../lib/tools/up/status.ts";
-import { announced } from "./announcements.ts";
+import { announced } from "../../support/up/announcements.ts";
 
 const WAIT = { missing: 1, awaited: ["n2"], strangers: [] };
 

@@ -1,9 +1,20 @@
 /** The checks for clients that poll and commit in one operation. */
 import { assertEquals } from "@std/assert";
 import { checkPolls } from "../../../../lib/testing/checkers/kafka/polls.ts";
-import { commit, FINAL, LOST, poll, REFUSED, send } from "./steps.ts";
-import { historyOf, type Step } from "../history.ts";
-import { assertNoProblems, assertProblems, passTexts } from "../problems.ts";
+import {
+  commit,
+  FINAL,
+  LOST,
+  poll,
+  REFUSED,
+  send,
+} from "../../../support/checkers/kafka_steps.ts";
+import { historyOf, type Step } from "../../../support/checkers/history.ts";
+import {
+  assertNoProblems,
+  assertProblems,
+  passTexts,
+} from "../../../support/checkers/problems.ts";
 
 const check = (...steps: Step[]) => checkPolls(historyOf(steps));
 const pollOne = (offset: number, more?: Partial<Step>) =>

@@ -6,7 +6,7 @@ import {
 } from "../../../../lib/testing/checkers/consistency.ts";
 import type { DependencyKind } from "../../../../lib/testing/checkers/txn/cycles.ts";
 import { Dependencies } from "../../../../lib/testing/checkers/txn/dependencies.ts";
-import { historyOf } from "../history.ts";
+import { historyOf } from "../../../support/checkers/history.ts";
 
 const ENTRIES = historyOf(Array.from({ length: 6 }, () => ({ f: "txn" })));
 

@@ -8,8 +8,8 @@ import {
   orderByRealTime,
   type VersionOrders,
 } from "../../../../lib/testing/checkers/txn/version_orders.ts";
-import { r, txn, w } from "./steps.ts";
-import { historyOf, type Step } from "../history.ts";
+import { r, txn, w } from "../../../support/checkers/txn_steps.ts";
+import { historyOf, type Step } from "../../../support/checkers/history.ts";
 
 const accessesIn = (...steps: Step[]) => historyOf(steps).flatMap(listAccesses);
 const edgesIn = (orders: VersionOrders) =>

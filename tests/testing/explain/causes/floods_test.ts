@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { ALL_RULES } from "../../../../lib/testing/explain/causes/programs.ts";
-import { Run, upTo } from "../scripted_run.ts";
+import { Run, upTo } from "../../../support/explain/scripted_run.ts";
 
 /** Returns the numbers of the marked messages, if the first internal ones are a circle. */
 function markCircle(run: Run, length = 1): number[] {

@@ -18,10 +18,10 @@ import type {
   Cause,
 } from "../../../../lib/testing/explain/detectors/cause.ts";
 import { explain } from "../../../../lib/testing/explain/explain.ts";
-import { lackValue, loseValue } from "../detectors/lacking_set.ts";
-import { playOnKey } from "../detectors/stores/scripted_key.ts";
-import { timeOut } from "../detectors/timeout.ts";
-import { upTo } from "../scripted_run.ts";
+import { lackValue, loseValue } from "../../../support/explain/lacking_set.ts";
+import { playOnKey } from "../../../support/explain/scripted_key.ts";
+import { timeOut } from "../../../support/explain/timeout.ts";
+import { upTo } from "../../../support/explain/scripted_run.ts";
 
 type Kind = AnyCause["kind"];
 const KINDS = listKinds(ALL_RULES);

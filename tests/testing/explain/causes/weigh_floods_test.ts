@@ -6,7 +6,12 @@ import {
 } from "../../../../lib/testing/explain/causes/weigh_floods.ts";
 import type { Storm } from "../../../../lib/testing/explain/detectors/flood.ts";
 import type { Subject } from "../../../../lib/testing/explain/messages/subject.ts";
-import { createMessage, errorBody, play, Run } from "../scripted_run.ts";
+import {
+  createMessage,
+  errorBody,
+  play,
+  Run,
+} from "../../../support/explain/scripted_run.ts";
 
 /** Returns how a circle and a storm of the run's first internal message are judged. */
 function judge(subject: Subject): string[] {

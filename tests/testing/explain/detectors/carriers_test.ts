@@ -4,8 +4,11 @@ import {
   mayHaveHiddenCarrier,
 } from "../../../../lib/testing/explain/detectors/carriers.ts";
 import { explainMissingValue } from "../../../../lib/testing/explain/detectors/missing_value.ts";
-import { lackValue, pass } from "./lacking_set.ts";
-import { errorBody, type Script } from "../scripted_run.ts";
+import { lackValue, pass } from "../../../support/explain/lacking_set.ts";
+import {
+  errorBody,
+  type Script,
+} from "../../../support/explain/scripted_run.ts";
 
 function mayHide(script: Script): boolean {
   const { table, history: [addition] } = lackValue(script);

@@ -9,7 +9,7 @@ import {
   type Script,
   tell,
   upTo,
-} from "../scripted_run.ts";
+} from "../../../support/explain/scripted_run.ts";
 
 /** Explains n0's last `tries` requests that are like a cas from 1, or another type. */
 function explainLoop(

@@ -1,7 +1,12 @@
 import { assert, assertEquals } from "@std/assert";
 import { findErrorLoop } from "../../../../lib/testing/explain/detectors/error_loop.ts";
 import { isError } from "../../../../lib/testing/explain/messages/message.ts";
-import { errorBody, nameMessage, Run, upTo } from "../scripted_run.ts";
+import {
+  errorBody,
+  nameMessage,
+  Run,
+  upTo,
+} from "../../../support/explain/scripted_run.ts";
 
 /** Looks for a loop after n0 has sent `ordinary` messages, and both nodes their errors. */
 function findLoop(

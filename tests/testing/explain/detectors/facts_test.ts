@@ -2,8 +2,14 @@ import { assertEquals } from "@std/assert";
 import { collectFacts } from "../../../../lib/testing/explain/detectors/facts.ts";
 import type { Subject } from "../../../../lib/testing/explain/messages/subject.ts";
 import { MessageTable } from "../../../../lib/testing/explain/messages/table.ts";
-import type { Step } from "../../checkers/history.ts";
-import { play, present, Run, type Script, tell } from "../scripted_run.ts";
+import type { Step } from "../../../support/checkers/history.ts";
+import {
+  play,
+  present,
+  Run,
+  type Script,
+  tell,
+} from "../../../support/explain/scripted_run.ts";
 
 /** n0 returns an id, and n1 returns the same after running the script. */
 function duplicateId(

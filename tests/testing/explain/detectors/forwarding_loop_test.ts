@@ -9,7 +9,7 @@ import {
   type Script,
   tell,
   upTo,
-} from "../scripted_run.ts";
+} from "../../../support/explain/scripted_run.ts";
 
 /** Passes a message around a ring. Each hop takes 1 ms, after a wait in the node. */
 function circulate(

@@ -5,7 +5,7 @@ import {
   isSentRightAfter,
   measureGaps,
 } from "../../../../lib/testing/explain/detectors/intervals.ts";
-import { createMessage } from "../scripted_run.ts";
+import { createMessage } from "../../../support/explain/scripted_run.ts";
 
 const sentAt = (...times: number[]) =>
   times.map((sentMs) => createMessage({}, { sentMs }));

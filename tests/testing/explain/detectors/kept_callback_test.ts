@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { findKeptCallback } from "../../../../lib/testing/explain/detectors/kept_callback.ts";
 import type { Subject } from "../../../../lib/testing/explain/messages/subject.ts";
-import { present, Run, tell } from "../scripted_run.ts";
+import { present, Run, tell } from "../../../support/explain/scripted_run.ts";
 
 /** n0 sends the RPC 7 at 10 ms, and counts its callbacks at 50 ms. */
 function count(replyMs: number, problem: object): Subject {

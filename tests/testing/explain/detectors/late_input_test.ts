@@ -2,7 +2,13 @@ import { assert, assertEquals } from "@std/assert";
 import { ALL_RULES } from "../../../../lib/testing/explain/causes/programs.ts";
 import { findLateInput } from "../../../../lib/testing/explain/detectors/late_input.ts";
 import type { Subject } from "../../../../lib/testing/explain/messages/subject.ts";
-import { errorBody, LOST, present, Run, type Script } from "../scripted_run.ts";
+import {
+  errorBody,
+  LOST,
+  present,
+  Run,
+  type Script,
+} from "../../../support/explain/scripted_run.ts";
 
 /** n0 gets a read at 500 ms, and answers only after its next input. */
 function stall(

@@ -1,7 +1,7 @@
 /** The RPC behind a callback that a node has called wrongly. */
 import { assertEquals } from "@std/assert";
 import { findMishandledCallback } from "../../../../lib/testing/explain/detectors/mishandled_callback.ts";
-import { present, Run, tell } from "../scripted_run.ts";
+import { present, Run, tell } from "../../../support/explain/scripted_run.ts";
 
 /** n0 sends the RPC 6, which gets no reply, and the RPC 7, which does. */
 function blaming(msgId: number, problem: object = {}) {

@@ -3,7 +3,7 @@ import {
   explainMissingReply,
   findUnansweredRequest,
 } from "../../../../lib/testing/explain/detectors/missing_reply.ts";
-import { type Handler, timeOut } from "./timeout.ts";
+import { type Handler, timeOut } from "../../../support/explain/timeout.ts";
 import {
   errorBody,
   LOST,
@@ -12,7 +12,7 @@ import {
   Run,
   tell,
   upTo,
-} from "../scripted_run.ts";
+} from "../../../support/explain/scripted_run.ts";
 
 const find = (handle: Handler) => explainMissingReply(timeOut(handle));
 const WAITING =

@@ -1,6 +1,11 @@
 import { assert, assertEquals } from "@std/assert";
 import { findMissingType } from "../../../../lib/testing/explain/detectors/missing_type.ts";
-import { LOST, Run, type Script, tell } from "../scripted_run.ts";
+import {
+  LOST,
+  Run,
+  type Script,
+  tell,
+} from "../../../support/explain/scripted_run.ts";
 
 /** n0 gets a message without a type, and exits with an error. */
 function crashWith(text: string, script?: Script): string | undefined {

@@ -1,8 +1,17 @@
 import { assert, assertEquals } from "@std/assert";
 import type { ValueCause } from "../../../../lib/testing/explain/detectors/cause.ts";
 import { explainMissingValue } from "../../../../lib/testing/explain/detectors/missing_value.ts";
-import { lackValue, pass, type SetOptions } from "./lacking_set.ts";
-import { LOST, nameMessage, type Script, tell } from "../scripted_run.ts";
+import {
+  lackValue,
+  pass,
+  type SetOptions,
+} from "../../../support/explain/lacking_set.ts";
+import {
+  LOST,
+  nameMessage,
+  type Script,
+  tell,
+} from "../../../support/explain/scripted_run.ts";
 
 const find = (script?: Script, options?: SetOptions) =>
   explainMissingValue(lackValue(script, options));

@@ -10,7 +10,7 @@ import {
   type Script,
   tell,
   upTo,
-} from "../scripted_run.ts";
+} from "../../../support/explain/scripted_run.ts";
 
 /** Clients add 2 at n0 and, at 10 ms, 3 at n1. After the script, n0 returns `result`. */
 function explainSum(

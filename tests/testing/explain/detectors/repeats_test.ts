@@ -2,7 +2,13 @@ import { assert, assertEquals } from "@std/assert";
 import type { Remedy } from "../../../../lib/testing/explain/detectors/cause.ts";
 import { remedyForRepeats } from "../../../../lib/testing/explain/detectors/repeats.ts";
 import { isNonEmpty } from "../../../../lib/util/non_empty.ts";
-import { errorBody, play, Run, type Script, upTo } from "../scripted_run.ts";
+import {
+  errorBody,
+  play,
+  Run,
+  type Script,
+  upTo,
+} from "../../../support/explain/scripted_run.ts";
 
 /** Returns the remedy for all messages from n0 other than reads. */
 function advise(run: Run): Remedy | undefined {

@@ -1,7 +1,11 @@
 import { assert, assertEquals } from "@std/assert";
 import type { ReusedId } from "../../../../lib/testing/explain/detectors/cause.ts";
 import { findReusedId } from "../../../../lib/testing/explain/detectors/reused_id.ts";
-import { Run, type Script, tell } from "../scripted_run.ts";
+import {
+  Run,
+  type Script,
+  tell,
+} from "../../../support/explain/scripted_run.ts";
 
 /** n0 sends two requests with the id 7 to n1, at 0 and at 5 ms. */
 function reuse(

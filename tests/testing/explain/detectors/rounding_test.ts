@@ -3,8 +3,8 @@ import {
   findRoundedId,
   isRounded,
 } from "../../../../lib/testing/explain/detectors/rounding.ts";
-import { historyOf } from "../../checkers/history.ts";
-import { Run, tell } from "../scripted_run.ts";
+import { historyOf } from "../../../support/checkers/history.ts";
+import { Run, tell } from "../../../support/explain/scripted_run.ts";
 
 const ROUNDED = 1234567890123456800n;
 

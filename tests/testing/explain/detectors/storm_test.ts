@@ -8,8 +8,15 @@ import {
   LoopFinder,
 } from "../../../../lib/testing/explain/detectors/simulated_loop.ts";
 import { toExactContentKey } from "../../../../lib/testing/explain/messages/relevance.ts";
-import { timeOut } from "./timeout.ts";
-import { errorBody, play, present, Run, tell, upTo } from "../scripted_run.ts";
+import { timeOut } from "../../../support/explain/timeout.ts";
+import {
+  errorBody,
+  play,
+  present,
+  Run,
+  tell,
+  upTo,
+} from "../../../support/explain/scripted_run.ts";
 
 /** Lets n0 send `count` messages, of which `kinds` are different. */
 function flood(run: Run, count: number, { kinds = 1, everyMs = 0 } = {}): Run {

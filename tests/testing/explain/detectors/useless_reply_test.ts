@@ -1,7 +1,13 @@
 import { assert, assertEquals } from "@std/assert";
 import { findUselessReply } from "../../../../lib/testing/explain/detectors/useless_reply.ts";
-import { type Handler, timeOut } from "./timeout.ts";
-import { errorBody, LOST, present, Run, tell } from "../scripted_run.ts";
+import { type Handler, timeOut } from "../../../support/explain/timeout.ts";
+import {
+  errorBody,
+  LOST,
+  present,
+  Run,
+  tell,
+} from "../../../support/explain/scripted_run.ts";
 
 const describe = (handle: Handler) => tell(findUselessReply(timeOut(handle)));
 const REPLY = { type: "read_ok", in_reply_to: 1 };

@@ -1,7 +1,15 @@
 import { assert, assertEquals } from "@std/assert";
 import { explainMissingValue } from "../../../../lib/testing/explain/detectors/missing_value.ts";
-import { lackValue, loseValue, pass } from "./lacking_set.ts";
-import { errorBody, LOST, type Script } from "../scripted_run.ts";
+import {
+  lackValue,
+  loseValue,
+  pass,
+} from "../../../support/explain/lacking_set.ts";
+import {
+  errorBody,
+  LOST,
+  type Script,
+} from "../../../support/explain/scripted_run.ts";
 
 const advise = (script: Script) =>
   explainMissingValue(lackValue(script))?.remedy;

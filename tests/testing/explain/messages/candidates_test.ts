@@ -8,7 +8,7 @@ import {
   toCandidate,
 } from "../../../../lib/testing/explain/messages/candidates.ts";
 import { splitIntoFields } from "../../../../lib/testing/explain/messages/fields.ts";
-import { errorBody, Run, upTo } from "../scripted_run.ts";
+import { errorBody, Run, upTo } from "../../../support/explain/scripted_run.ts";
 
 /** Returns the candidates in n0's messages, after clients have added 0 to 9. */
 function listCandidates(

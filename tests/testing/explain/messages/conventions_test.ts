@@ -7,7 +7,7 @@ import {
   Run,
   type Script,
   upTo,
-} from "../scripted_run.ts";
+} from "../../../support/explain/scripted_run.ts";
 
 /** Returns the types that acknowledge, in a run that starts with a "tell" from n0 to n1. */
 function findAcknowledgements(script: Script, delivery?: Delivery): string[] {

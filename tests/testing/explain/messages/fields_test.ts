@@ -3,7 +3,7 @@ import {
   isNumeric,
   splitIntoFields,
 } from "../../../../lib/testing/explain/messages/fields.ts";
-import { createMessage, upTo } from "../scripted_run.ts";
+import { createMessage, upTo } from "../../../support/explain/scripted_run.ts";
 
 /** Returns the parts of each message by their paths. Only "n1" is data. */
 function split(...bodies: object[]): Record<string, unknown[][]> {

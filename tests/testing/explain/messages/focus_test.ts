@@ -3,7 +3,7 @@ import {
   findWriters,
   findWrongValues,
 } from "../../../../lib/testing/explain/messages/focus.ts";
-import { Run } from "../scripted_run.ts";
+import { Run } from "../../../support/explain/scripted_run.ts";
 
 Deno.test("the wrong values are the first two, or the first difference of two lists", () => {
   const among = (...values: unknown[]) =>

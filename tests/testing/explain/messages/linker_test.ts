@@ -5,7 +5,7 @@ import {
   isReplyLike,
   Linker,
 } from "../../../../lib/testing/explain/messages/linker.ts";
-import { createMessage } from "../scripted_run.ts";
+import { createMessage } from "../../../support/explain/scripted_run.ts";
 
 /** Returns the position of each message's request, or -1. */
 function linked(...messages: [src: string, dest: string, body: object][]) {

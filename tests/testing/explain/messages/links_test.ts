@@ -1,7 +1,12 @@
 import { assert, assertEquals } from "@std/assert";
 import { Links } from "../../../../lib/testing/explain/messages/links.ts";
-import { historyOf } from "../../checkers/history.ts";
-import { LOST, play, Run, upTo } from "../scripted_run.ts";
+import { historyOf } from "../../../support/checkers/history.ts";
+import {
+  LOST,
+  play,
+  Run,
+  upTo,
+} from "../../../support/explain/scripted_run.ts";
 
 Deno.test("a message keeps its first arrival and its first reply", () => {
   const run = new Run();

@@ -8,8 +8,8 @@ import {
   isLost,
   typeLabelOf,
 } from "../../../../lib/testing/explain/messages/message.ts";
-import { historyOf } from "../../checkers/history.ts";
-import { createMessage } from "../scripted_run.ts";
+import { historyOf } from "../../../support/checkers/history.ts";
+import { createMessage } from "../../../support/explain/scripted_run.ts";
 
 Deno.test("only c followed by digits is a client's id", () => {
   assertEquals(["c0", "c12", "c", "c1x", "cc1", "n1"].filter(isClient), [

@@ -1,6 +1,11 @@
 import { assertEquals } from "@std/assert";
 import { countMessageTypes } from "../../../../lib/testing/explain/messages/message_types.ts";
-import { errorBody, LOST, Run, upTo } from "../scripted_run.ts";
+import {
+  errorBody,
+  LOST,
+  Run,
+  upTo,
+} from "../../../support/explain/scripted_run.ts";
 
 Deno.test("types are counted for each service, and ordered by frequency and then by first use", () => {
   const run = new Run();

@@ -1,7 +1,7 @@
 /** A follower may forward a request in the client's name, so that the leader answers the client. */
 import { assertEquals } from "@std/assert";
-import type { Step } from "../../checkers/history.ts";
-import { play } from "../scripted_run.ts";
+import type { Step } from "../../../support/checkers/history.ts";
+import { play } from "../../../support/explain/scripted_run.ts";
 
 /** Returns the senders of the messages that belong to a read at n0, which n1 and then n2 answer. */
 function listSenders(outcome: Partial<Step>): string[] {

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import type { RunFacts } from "../../../../lib/testing/explain/messages/links.ts";
-import { play, Run, upTo } from "../scripted_run.ts";
+import { play, Run, upTo } from "../../../support/explain/scripted_run.ts";
 
 /** Whether the field x is in the payload of any message between nodes. */
 function keepsX(run: Run, facts?: RunFacts): boolean {

@@ -6,7 +6,7 @@ import {
   hasData,
   toExactContentKey,
 } from "../../../../lib/testing/explain/messages/relevance.ts";
-import { createMessage } from "../scripted_run.ts";
+import { createMessage } from "../../../support/explain/scripted_run.ts";
 
 Deno.test("the type and the ids of a message are not its data", () => {
   const ids = { msg_id: 1, in_reply_to: 1 };

@@ -4,7 +4,11 @@ import {
   createServingTest,
   isSentWhileServing,
 } from "../../../../lib/testing/explain/messages/serving.ts";
-import { play, type Run, type Script } from "../scripted_run.ts";
+import {
+  play,
+  type Run,
+  type Script,
+} from "../../../support/explain/scripted_run.ts";
 
 /** Returns the keys of the calls that may serve the request of c1. */
 function servingKeys(script: Script): unknown[] {

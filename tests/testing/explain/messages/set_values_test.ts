@@ -3,8 +3,14 @@ import { AddedValues } from "../../../../lib/testing/explain/messages/added_valu
 import type { Candidate } from "../../../../lib/testing/explain/messages/candidates.ts";
 import type { RunFacts } from "../../../../lib/testing/explain/messages/links.ts";
 import type { SetValues } from "../../../../lib/testing/explain/messages/set_values.ts";
-import { historyOf } from "../../checkers/history.ts";
-import { LOST, play, Run, type Script, upTo } from "../scripted_run.ts";
+import { historyOf } from "../../../support/checkers/history.ts";
+import {
+  LOST,
+  play,
+  Run,
+  type Script,
+  upTo,
+} from "../../../support/explain/scripted_run.ts";
 
 /** Returns the values of a run in which clients have added 0 to 5 at n0. */
 function analyze(script: Script, facts?: RunFacts): SetValues {

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { findRoutes } from "../../../../lib/testing/explain/messages/spread.ts";
 import type { MessageTable } from "../../../../lib/testing/explain/messages/table.ts";
-import { Run } from "../scripted_run.ts";
+import { Run } from "../../../support/explain/scripted_run.ts";
 
 /** 70 takes two hops to n2, and 80 reaches n1 and n2 together. */
 function spreadTwoValues(): MessageTable {

@@ -3,7 +3,7 @@ import {
   createSubject,
   listInvolvedValues,
 } from "../../../../lib/testing/explain/messages/subject.ts";
-import { play, Run, upTo } from "../scripted_run.ts";
+import { play, Run, upTo } from "../../../support/explain/scripted_run.ts";
 
 Deno.test("the subject is the first finding that didn't pass and has a kind", () => {
   const run = play((run) =>

@@ -5,7 +5,11 @@ import { countMessageTypes } from "../../../../lib/testing/explain/messages/mess
 import { MessageTable } from "../../../../lib/testing/explain/messages/table.ts";
 import { Filter } from "../../../../lib/tools/debugging/filter.ts";
 import { tableOf } from "../../../../lib/tools/runner/trace.ts";
-import { createMessage, Run, upTo } from "../scripted_run.ts";
+import {
+  createMessage,
+  Run,
+  upTo,
+} from "../../../support/explain/scripted_run.ts";
 
 type Sent = [src: string, dest: string, body: object, travelMs?: number];
 

@@ -2,13 +2,13 @@
 import { assertEquals } from "@std/assert";
 import type { FindingKind } from "../../../../lib/testing/checkers/facts.ts";
 import { callbacksWorkload } from "../../../../lib/testing/maelstrom/workloads/callbacks.ts";
-import { create, draws } from "./support.ts";
-import { historyOf, type Step } from "../../checkers/history.ts";
+import { create, draws } from "../../../support/maelstrom/workloads.ts";
+import { historyOf, type Step } from "../../../support/checkers/history.ts";
 import {
   assertNoProblems,
   assertProblems,
   passTexts,
-} from "../../checkers/problems.ts";
+} from "../../../support/checkers/problems.ts";
 
 const fire = (target: string, type: string, echo: number) => ({
   f: "fire",

@@ -4,9 +4,9 @@ import {
   echoTest,
   echoWorkload,
 } from "../../../../lib/testing/maelstrom/workloads/echo.ts";
-import { draws } from "./support.ts";
-import { historyOf } from "../../checkers/history.ts";
-import { assertNoProblems } from "../../checkers/problems.ts";
+import { draws } from "../../../support/maelstrom/workloads.ts";
+import { historyOf } from "../../../support/checkers/history.ts";
+import { assertNoProblems } from "../../../support/checkers/problems.ts";
 
 Deno.test("echo workload: a simulation numbers its texts, and a test draws them", () => {
   assertEquals(echoWorkload.generate(draws(), 3, []), {

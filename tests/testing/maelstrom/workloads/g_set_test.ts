@@ -1,8 +1,11 @@
 /** The workloads of sets. */
 import { assertEquals } from "@std/assert";
-import { create, draws } from "./support.ts";
-import { historyOf, type Step } from "../../checkers/history.ts";
-import { assertNoProblems, assertProblems } from "../../checkers/problems.ts";
+import { create, draws } from "../../../support/maelstrom/workloads.ts";
+import { historyOf, type Step } from "../../../support/checkers/history.ts";
+import {
+  assertNoProblems,
+  assertProblems,
+} from "../../../support/checkers/problems.ts";
 
 const add = (value: number, more?: Partial<Step>): Step => ({
   f: "add",

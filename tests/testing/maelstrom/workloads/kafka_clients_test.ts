@@ -9,9 +9,9 @@ import {
   LOST,
   poll,
   send,
-} from "../../checkers/kafka/steps.ts";
-import { client, create, draws } from "./support.ts";
-import { historyOf, type Step } from "../../checkers/history.ts";
+} from "../../../support/checkers/kafka_steps.ts";
+import { client, create, draws } from "../../../support/maelstrom/workloads.ts";
+import { historyOf, type Step } from "../../../support/checkers/history.ts";
 
 /** Completes operations of c1, and returns their follow-ups. */
 function complete(test: TestWorkload, ...steps: Step[]): unknown[] {

@@ -8,9 +8,9 @@ import {
   LOST,
   poll,
   send,
-} from "../../checkers/kafka/steps.ts";
-import { client, create, draws } from "./support.ts";
-import { historyOf, type Step } from "../../checkers/history.ts";
+} from "../../../support/checkers/kafka_steps.ts";
+import { client, create, draws } from "../../../support/maelstrom/workloads.ts";
+import { historyOf, type Step } from "../../../support/checkers/history.ts";
 
 /** Returns the operations that follow the last of a simulated client's steps. */
 function followUp(...steps: Step[]): unknown {

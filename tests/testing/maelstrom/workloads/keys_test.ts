@@ -5,7 +5,7 @@ import {
   pickKey,
   splitIntoChunks,
 } from "../../../../lib/testing/maelstrom/workloads/keys.ts";
-import { draws, OPTIONS } from "./support.ts";
+import { draws, OPTIONS } from "../../../support/maelstrom/workloads.ts";
 
 Deno.test("pickKey replaces all keys at the same time", () => {
   const rotation = { activeKeyCount: 3, operationsPerKey: 10 };

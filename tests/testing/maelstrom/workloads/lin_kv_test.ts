@@ -1,9 +1,9 @@
 /** The workload `lin-kv`. With two nodes, its clients are c4, c5, … */
 import { assertEquals, assertThrows } from "@std/assert";
 import { linKvWorkload } from "../../../../lib/testing/maelstrom/workloads/lin_kv.ts";
-import { client, create, draws } from "./support.ts";
-import { historyOf, type Step } from "../../checkers/history.ts";
-import { assertNoProblems } from "../../checkers/problems.ts";
+import { client, create, draws } from "../../../support/maelstrom/workloads.ts";
+import { historyOf, type Step } from "../../../support/checkers/history.ts";
+import { assertNoProblems } from "../../../support/checkers/problems.ts";
 
 Deno.test("lin-kv workload: a simulation draws a key, a kind of operation and its values", () => {
   assertEquals(

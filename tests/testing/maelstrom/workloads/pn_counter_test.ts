@@ -3,8 +3,8 @@ import { assertEquals } from "@std/assert";
 import type { Workload } from "../../../../lib/testing/maelstrom/workload.ts";
 import { gCounterWorkload } from "../../../../lib/testing/maelstrom/workloads/g_counter.ts";
 import { pnCounterWorkload } from "../../../../lib/testing/maelstrom/workloads/pn_counter.ts";
-import { create, draws } from "./support.ts";
-import { historyOf, type Step } from "../../checkers/history.ts";
+import { create, draws } from "../../../support/maelstrom/workloads.ts";
+import { historyOf, type Step } from "../../../support/checkers/history.ts";
 
 const test = create("pn-counter", { nodeIds: ["n0"] });
 const add = (value: number): Step => ({ f: "add", value });

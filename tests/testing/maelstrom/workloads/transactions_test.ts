@@ -1,9 +1,9 @@
 /** The workloads of transactions. */
 import { assertEquals } from "@std/assert";
 import { txnRwRegisterWorkload } from "../../../../lib/testing/maelstrom/workloads/txn_rw_register.ts";
-import { r, txn, w } from "../../checkers/txn/steps.ts";
-import { create, draws } from "./support.ts";
-import { historyOf, type Step } from "../../checkers/history.ts";
+import { r, txn, w } from "../../../support/checkers/txn_steps.ts";
+import { create, draws } from "../../../support/maelstrom/workloads.ts";
+import { historyOf, type Step } from "../../../support/checkers/history.ts";
 
 Deno.test("transaction workloads: values are unique in a simulation, and count per key in a test", () => {
   assertEquals(txnRwRegisterWorkload.generate(draws(0.25, 0, 0), 120, []), {

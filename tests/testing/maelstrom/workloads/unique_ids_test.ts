@@ -1,8 +1,8 @@
 /** The workload `unique-ids`. */
 import { assertEquals } from "@std/assert";
 import { uniqueIdsTest } from "../../../../lib/testing/maelstrom/workloads/unique_ids.ts";
-import { draws } from "./support.ts";
-import { historyOf } from "../../checkers/history.ts";
+import { draws } from "../../../support/maelstrom/workloads.ts";
+import { historyOf } from "../../../support/checkers/history.ts";
 
 Deno.test("unique-ids workload: it takes two ids to prove anything", () => {
   const test = uniqueIdsTest();

@@ -3,7 +3,7 @@ import type {
   InterventionAction,
   Simulation,
 } from "../../../../lib/testing/sim/mod.ts";
-import { idleRun, smallRun } from "../small_run.ts";
+import { idleRun, smallRun } from "../../../support/sim/small_run.ts";
 
 const activeFaults = (simulation: Simulation) =>
   simulation.snapshot().faults.map(({ fault }) => fault);

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import type { Fault } from "../../../../lib/testing/sim/mod.ts";
-import { idleRun, smallRun } from "../small_run.ts";
+import { idleRun, smallRun } from "../../../support/sim/small_run.ts";
 
 Deno.test("faults: overlapping crashes or pauses last until the later one ends", async () => {
   for (

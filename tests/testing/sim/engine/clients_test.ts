@@ -6,7 +6,7 @@ import {
   type SimulationOptions,
   type Workload,
 } from "../../../../lib/testing/sim/mod.ts";
-import { smallRun } from "../small_run.ts";
+import { smallRun } from "../../../support/sim/small_run.ts";
 
 const WITH_FINAL: Workload = {
   ...echoWorkload,

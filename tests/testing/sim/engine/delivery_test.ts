@@ -4,7 +4,7 @@ import {
   broadcastWorkload,
   echoWorkload,
 } from "../../../../lib/testing/sim/mod.ts";
-import { idleRun, smallRun } from "../small_run.ts";
+import { idleRun, smallRun } from "../../../support/sim/small_run.ts";
 
 Deno.test("delivery: a message without a receiver is lost, and an unknown id is a violation", async () => {
   const { simulation, events, n0 } = await idleRun({

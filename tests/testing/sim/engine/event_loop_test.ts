@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import type { InterventionTime } from "../../../../lib/testing/sim/mod.ts";
-import { smallRun } from "../small_run.ts";
+import { smallRun } from "../../../support/sim/small_run.ts";
 
 Deno.test("event loop: `maxEvents` allows exactly that many steps", async () => {
   const simulation = smallRun();

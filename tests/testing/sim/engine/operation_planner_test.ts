@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { smallRun } from "../small_run.ts";
+import { smallRun } from "../../../support/sim/small_run.ts";
 
 Deno.test("operations: each starts in its own slot, also across batches", async () => {
   const onlyOperations = [999, 1000, 1001];

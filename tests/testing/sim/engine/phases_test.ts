@@ -2,8 +2,8 @@ import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { type AnyNode, Replica } from "../../../../lib/mod.ts";
 import { ErrorCode, RpcError } from "../../../../lib/util/errors.ts";
-import { recordingMachine } from "../../../protocols/raft/replicas.ts";
-import { echoNode, idleRun, smallRun } from "../small_run.ts";
+import { recordingMachine } from "../../../support/raft/replicas.ts";
+import { echoNode, idleRun, smallRun } from "../../../support/sim/small_run.ts";
 
 Deno.test("the end: counts operations by status", async () => {
   const codes = [ErrorCode.abort, ErrorCode.crash, ErrorCode.crash];

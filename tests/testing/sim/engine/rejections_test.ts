@@ -7,7 +7,7 @@ import {
 } from "../../../../lib/testing/sim/mod.ts";
 import { errorLocation } from "../../../../lib/util/error_location.ts";
 import { stackOf } from "../../../../lib/util/describe_error.ts";
-import { smallRun } from "../small_run.ts";
+import { smallRun } from "../../../support/sim/small_run.ts";
 
 const REASON =
   "unhandled: a promise was rejected that nobody handles: oops; await it, or give it a .catch()";

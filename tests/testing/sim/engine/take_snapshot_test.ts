@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { idleRun } from "../small_run.ts";
+import { idleRun } from "../../../support/sim/small_run.ts";
 
 Deno.test("snapshots follow a request from its sending to its timeout", async () => {
   const { simulation } = await idleRun({ clientTimeoutMs: 50 });

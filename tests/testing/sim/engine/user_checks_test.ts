@@ -1,6 +1,6 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import type { Check } from "../../../../lib/testing/sim/mod.ts";
-import { smallRun } from "../small_run.ts";
+import { smallRun } from "../../../support/sim/small_run.ts";
 
 Deno.test("user checks: get a new map only when the running nodes have changed", async () => {
   const maps = new Set<ReadonlyMap<string, unknown>>();

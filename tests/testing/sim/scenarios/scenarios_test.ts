@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { FAULT_KINDS } from "../../../../lib/testing/sim/mod.ts";
 import { SCENARIOS } from "../../../../lib/testing/sim/scenarios/scenarios.ts";
-import { smallRun } from "../small_run.ts";
+import { smallRun } from "../../../support/sim/small_run.ts";
 
 Deno.test("scenarios: exclude only the faults that their nodes don't tolerate", () => {
   const excluded: Record<string, string[]> = {

@@ -8,7 +8,7 @@ import {
   type ReplicaSnapshot,
 } from "../../../../lib/testing/sim/scenarios/replica_snapshot.ts";
 import { createReplicaSetUp } from "../../../../lib/testing/sim/scenarios/replicas.ts";
-import { smallRun } from "../small_run.ts";
+import { smallRun } from "../../../support/sim/small_run.ts";
 
 function start(options: Partial<SimulationOptions> = {}) {
   const simulation = smallRun({

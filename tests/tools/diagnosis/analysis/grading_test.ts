@@ -14,9 +14,9 @@ import { examine } from "../../../../lib/tools/diagnosis/examine.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
 import { testCommand } from "../../../support/test_command.ts";
 import { endedRun } from "../../../support/verdict_lines.ts";
-import { historyOf } from "../../../testing/checkers/history.ts";
-import { examined } from "../diagnosed.ts";
-import { resultOf } from "../scripted_result.ts";
+import { historyOf } from "../../../support/checkers/history.ts";
+import { examined } from "../../../support/diagnosis/diagnosed.ts";
+import { resultOf } from "../../../support/diagnosis/scripted_result.ts";
 
 const options = { ...testCommand(["3d"]).options, seed: 1 };
 const challenge = { id: "3d", changed: [] };

@@ -21,13 +21,13 @@ import {
 } from "../../../../lib/tools/diagnosis/analysis/stuck.ts";
 import { buildCase } from "../../../../lib/tools/diagnosis/case.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
-import { historyOf, type Step } from "../../../testing/checkers/history.ts";
+import { historyOf, type Step } from "../../../support/checkers/history.ts";
 import {
   errorBody,
   type Run,
   type Script,
   upTo,
-} from "../../../testing/explain/scripted_run.ts";
+} from "../../../support/explain/scripted_run.ts";
 import {
   crashed,
   crashFault,
@@ -35,7 +35,7 @@ import {
   lockedStacks,
   rejection,
   resultOf,
-} from "../scripted_result.ts";
+} from "../../../support/diagnosis/scripted_result.ts";
 
 const hang = (run: Run, step: Partial<Step> = {}) =>
   run.operation({ f: "read", unanswered: "timeout", ...step });

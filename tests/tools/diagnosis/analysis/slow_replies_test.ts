@@ -18,8 +18,8 @@ import {
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
 import { testCommand } from "../../../support/test_command.ts";
 import { endedRun } from "../../../support/verdict_lines.ts";
-import { finding } from "../scripted_result.ts";
-import { historyOf, resultOf, times } from "../../runner/records.ts";
+import { finding } from "../../../support/diagnosis/scripted_result.ts";
+import { historyOf, resultOf, times } from "../../../support/runner/records.ts";
 
 const EXERCISE = ["-w", "callbacks", "--rate=20", "--time-limit=7"];
 

@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { checkRegisters } from "../../../../lib/testing/checkers/linearizability.ts";
 import { checkListAppend } from "../../../../lib/testing/checkers/list_append.ts";
 import { findContrast } from "../../../../lib/tools/diagnosis/expected/contrast.ts";
-import { historyOf, type Step } from "../../../testing/checkers/history.ts";
+import { historyOf, type Step } from "../../../support/checkers/history.ts";
 
 type More = Partial<Step>;
 

@@ -2,8 +2,8 @@
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../../../lib/testing/checkers/history.ts";
 import { findContrast } from "../../../../lib/tools/diagnosis/expected/contrast.ts";
-import { historyOf, type Step } from "../../../testing/checkers/history.ts";
-import { finding } from "../scripted_result.ts";
+import { historyOf, type Step } from "../../../support/checkers/history.ts";
+import { finding } from "../../../support/diagnosis/scripted_result.ts";
 
 function contrastIn(steps: Step[], facts: Partial<Finding>) {
   const history = historyOf(steps);

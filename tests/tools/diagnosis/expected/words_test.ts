@@ -8,7 +8,7 @@ import {
   SET,
 } from "../../../../lib/tools/diagnosis/expected/simple.ts";
 import { TRANSACTIONS } from "../../../../lib/tools/diagnosis/expected/transactions.ts";
-import { historyOf, type Step } from "../../../testing/checkers/history.ts";
+import { historyOf, type Step } from "../../../support/checkers/history.ts";
 
 type Case = [
   kind: keyof Expectations,

@@ -10,8 +10,12 @@ import {
   UNCAUGHT_ERROR,
 } from "../../../../lib/tools/diagnosis/stacks/errors.ts";
 import { FORGOTTEN_LOCK } from "../../../../lib/tools/diagnosis/stacks/forgotten_lock.ts";
-import { examined } from "../diagnosed.ts";
-import { crashed, frame, resultOf } from "../scripted_result.ts";
+import { examined } from "../../../support/diagnosis/diagnosed.ts";
+import {
+  crashed,
+  frame,
+  resultOf,
+} from "../../../support/diagnosis/scripted_result.ts";
 
 const ERROR = { node: "n0", atMs: 0, text: "KeyError", stack: [frame(7)] };
 const INTRO = "a thread or task of n0 had an uncaught error or a panic";

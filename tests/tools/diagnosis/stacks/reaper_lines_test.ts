@@ -3,9 +3,14 @@ import { assertEquals } from "@std/assert";
 import type { CallbackMistake } from "../../../../lib/testing/checkers/facts.ts";
 import { remedyMissingEntry } from "../../../../lib/tools/diagnosis/analysis/missing_entry.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
-import type { Script } from "../../../testing/explain/scripted_run.ts";
-import { diagnosed, examined } from "../diagnosed.ts";
-import { finding, frame, lockedStacks, resultOf } from "../scripted_result.ts";
+import type { Script } from "../../../support/explain/scripted_run.ts";
+import { diagnosed, examined } from "../../../support/diagnosis/diagnosed.ts";
+import {
+  finding,
+  frame,
+  lockedStacks,
+  resultOf,
+} from "../../../support/diagnosis/scripted_result.ts";
 
 const fire: Script = (run) => run.operation({ f: "fire" });
 const lineOf = (line: number) => ({ file: "/main.py", line, name: "f" });

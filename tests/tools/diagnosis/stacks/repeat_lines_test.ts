@@ -10,8 +10,8 @@ import type {
 import { REPEAT_LINES } from "../../../../lib/tools/diagnosis/stacks/repeat_lines.ts";
 import type { StackedRun } from "../../../../lib/tools/diagnosis/stacks/rule.ts";
 import type { SourceMark } from "../../../../lib/tools/diagnosis/story/story.ts";
-import { upTo } from "../../../testing/explain/scripted_run.ts";
-import { frame, resultOf } from "../scripted_result.ts";
+import { upTo } from "../../../support/explain/scripted_run.ts";
+import { frame, resultOf } from "../../../support/diagnosis/scripted_result.ts";
 
 function runWith(lines: Partial<SourceLines>): StackedRun {
   const result = resultOf();

@@ -26,8 +26,8 @@ import { endedRun } from "../../../support/verdict_lines.ts";
 import {
   createMessage,
   type Script,
-} from "../../../testing/explain/scripted_run.ts";
-import { diagnosed, examined } from "../diagnosed.ts";
+} from "../../../support/explain/scripted_run.ts";
+import { diagnosed, examined } from "../../../support/diagnosis/diagnosed.ts";
 import {
   crashed,
   crashFault,
@@ -35,7 +35,7 @@ import {
   frame,
   lockedStacks,
   resultOf,
-} from "../scripted_result.ts";
+} from "../../../support/diagnosis/scripted_result.ts";
 
 const echo: Script = (run) => run.operation({ f: "echo" });
 const storyWith = (changes: Partial<TestResult>, script = echo) =>

@@ -10,14 +10,14 @@ import {
   LOST,
   type Run,
   type Script,
-} from "../../../testing/explain/scripted_run.ts";
-import { diagnosed, examined } from "../diagnosed.ts";
+} from "../../../support/explain/scripted_run.ts";
+import { diagnosed, examined } from "../../../support/diagnosis/diagnosed.ts";
 import {
   crashed,
   crashFault,
   rejection,
   resultOf,
-} from "../scripted_result.ts";
+} from "../../../support/diagnosis/scripted_result.ts";
 
 const NODES = ["n0", "n1", "n2"];
 const WRITE = { type: "write", key: 7, value: 7 };

@@ -20,15 +20,15 @@ import {
   errorBody,
   LOST,
   type Script,
-} from "../../../testing/explain/scripted_run.ts";
-import { examined } from "../diagnosed.ts";
+} from "../../../support/explain/scripted_run.ts";
+import { examined } from "../../../support/diagnosis/diagnosed.ts";
 import {
   crashFault,
   finding,
   frame,
   rejection,
   resultOf,
-} from "../scripted_result.ts";
+} from "../../../support/diagnosis/scripted_result.ts";
 
 const stepsOf = (changes: Partial<TestResult>, script?: Script) =>
   eventSteps({

@@ -11,9 +11,13 @@ import {
   errorBody,
   type Script,
   upTo,
-} from "../../../testing/explain/scripted_run.ts";
-import { diagnosed, examined } from "../diagnosed.ts";
-import { crashed, finding, resultOf } from "../scripted_result.ts";
+} from "../../../support/explain/scripted_run.ts";
+import { diagnosed, examined } from "../../../support/diagnosis/diagnosed.ts";
+import {
+  crashed,
+  finding,
+  resultOf,
+} from "../../../support/diagnosis/scripted_result.ts";
 
 const options = { ...testCommand(["1"]).options, seed: 1 };
 const echo: Script = (run) => run.operation({ f: "echo" });

@@ -19,14 +19,14 @@ import {
   LOST,
   type Script,
   upTo,
-} from "../../../testing/explain/scripted_run.ts";
-import { examined } from "../diagnosed.ts";
+} from "../../../support/explain/scripted_run.ts";
+import { examined } from "../../../support/diagnosis/diagnosed.ts";
 import {
   crashFault,
   finding,
   rejection,
   resultOf,
-} from "../scripted_result.ts";
+} from "../../../support/diagnosis/scripted_result.ts";
 
 const log = (
   atMs: number,

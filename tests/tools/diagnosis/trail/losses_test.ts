@@ -8,7 +8,7 @@ import {
   play,
   type Run,
   type Script,
-} from "../../../testing/explain/scripted_run.ts";
+} from "../../../support/explain/scripted_run.ts";
 
 function lossesIn(script: Script, problem: Partial<Finding>, final = true) {
   const run = play(script);

@@ -10,8 +10,8 @@ import {
   type Run,
   type Script,
   upTo,
-} from "../../../testing/explain/scripted_run.ts";
-import { nameMarks } from "../scripted_result.ts";
+} from "../../../support/explain/scripted_run.ts";
+import { nameMarks } from "../../../support/diagnosis/scripted_result.ts";
 
 function trailIn(script: Script, problem: Partial<Finding> = {}): string[] {
   const subject = play(script).subject(problem);

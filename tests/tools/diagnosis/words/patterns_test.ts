@@ -13,7 +13,7 @@ import {
   repeatsMessage,
 } from "../../../../lib/tools/diagnosis/words/log_lines.ts";
 import { shortName } from "../../../../lib/tools/diagnosis/words/place_words.ts";
-import { checkTable, forAll } from "../../../commands/check_table.ts";
+import { checkTable, forAll } from "../../../support/commands/check_table.ts";
 
 Deno.test("log lines: only a time at the start is removed", () =>
   checkTable(logText, {

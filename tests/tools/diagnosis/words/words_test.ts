@@ -32,16 +32,16 @@ import {
   stuckNodeLines,
   waitLines,
 } from "../../../../lib/tools/diagnosis/words/thread_lines.ts";
-import { historyOf } from "../../../testing/checkers/history.ts";
-import { upTo } from "../../../testing/explain/scripted_run.ts";
-import { diagnosed, examined } from "../diagnosed.ts";
+import { historyOf } from "../../../support/checkers/history.ts";
+import { upTo } from "../../../support/explain/scripted_run.ts";
+import { diagnosed, examined } from "../../../support/diagnosis/diagnosed.ts";
 import {
   finding,
   frame,
   lockedStacks,
   rejection,
   resultOf,
-} from "../scripted_result.ts";
+} from "../../../support/diagnosis/scripted_result.ts";
 
 const summary = examined(resultOf()).summary;
 

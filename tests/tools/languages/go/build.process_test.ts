@@ -18,8 +18,13 @@ import {
 import type { Target } from "../../../../lib/tools/languages/runtime.ts";
 import { NotOneProgram } from "../../../../lib/tools/languages/shared/program_errors.ts";
 import { BuildFailure } from "../../../../lib/tools/languages/shared/toolchain.ts";
-import { GO } from "../../../commands/folder.ts";
-import { fakeTools, folderWith, posixTest, sourceIn } from "../fakes.ts";
+import { GO } from "../../../support/commands/folder.ts";
+import {
+  fakeTools,
+  folderWith,
+  posixTest,
+  sourceIn,
+} from "../../../support/languages/fakes.ts";
 
 const functions = (...names: string[]) =>
   names.map((name) => `func ${name}() {\n}\n`).join("");

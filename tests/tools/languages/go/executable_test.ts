@@ -14,7 +14,7 @@ import {
   longs,
   referring,
   symbolTable,
-} from "../fakes.ts";
+} from "../../../support/languages/fakes.ts";
 
 const hex = (text: string) => Buffer.from(text, "hex");
 const CODE = 0x1000;

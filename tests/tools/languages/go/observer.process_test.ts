@@ -12,7 +12,7 @@ import {
   longs,
   memoryOf,
   posixTest,
-} from "../fakes.ts";
+} from "../../../support/languages/fakes.ts";
 
 const START = 0x10000;
 const TEXT = 0x400000;

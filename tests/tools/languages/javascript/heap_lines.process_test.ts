@@ -4,7 +4,7 @@ import { wrapCommand } from "../../../../lib/tools/languages/javascript/preload.
 import { parseHeapLine } from "../../../../lib/tools/languages/javascript/probe_sites.ts";
 import { withPermissions } from "../../../../lib/tools/languages/javascript/wrappers.ts";
 import { ANONYMOUS } from "../../../../lib/tools/languages/runtime.ts";
-import { posixTest } from "../fakes.ts";
+import { posixTest } from "../../../support/languages/fakes.ts";
 
 posixTest(
   "JavaScript: a site may lack its line and its name, and a garbled line is ignored",

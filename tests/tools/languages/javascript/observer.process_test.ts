@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { observer } from "../../../../lib/tools/languages/javascript/observer.ts";
 import { translate } from "../../../../lib/tools/languages/javascript/report.ts";
 import { outcome } from "../../../support/outcome.ts";
-import { folderWith, posixTest } from "../fakes.ts";
+import { folderWith, posixTest } from "../../../support/languages/fakes.ts";
 
 const LIBRARY = import.meta.resolve("../../../../lib/core/node/node.ts");
 const INIT = { type: "init", msg_id: 1, node_id: "n1", node_ids: ["n1", "n2"] };

@@ -9,7 +9,11 @@ import {
   mapOrigins,
   mappedFiles,
 } from "../../../../lib/tools/languages/javascript/source_map.ts";
-import { folderWith, posixTest, touch } from "../fakes.ts";
+import {
+  folderWith,
+  posixTest,
+  touch,
+} from "../../../support/languages/fakes.ts";
 
 function scriptWith(...lines: string[]) {
   const code = lines.join("\n");

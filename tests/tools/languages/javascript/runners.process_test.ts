@@ -6,7 +6,7 @@ import {
   settingsOf,
 } from "../../../../lib/tools/languages/javascript/runners.ts";
 import type { Flag } from "../../../../lib/tools/languages/javascript/start_script.ts";
-import { folderWith, posixTest } from "../fakes.ts";
+import { folderWith, posixTest } from "../../../support/languages/fakes.ts";
 
 const FLAGS: Flag[] = [["--no-cache"], ["--esm"], ["-r", "a"]];
 

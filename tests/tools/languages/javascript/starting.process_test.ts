@@ -20,7 +20,12 @@ import {
   UnbuiltProgram,
   UnreadyProgram,
 } from "../../../../lib/tools/languages/shared/program_errors.ts";
-import { folderWith, posixTest, touch, withVariables } from "../fakes.ts";
+import {
+  folderWith,
+  posixTest,
+  touch,
+  withVariables,
+} from "../../../support/languages/fakes.ts";
 
 const TSX = {
   "node_modules/tsx/dist/loader.mjs": "",

@@ -7,7 +7,11 @@ import {
 } from "../../../../lib/tools/languages/jvm/agent.ts";
 import { probe } from "../../../../lib/tools/languages/jvm/probe.ts";
 import { EMBEDDED } from "../../../../lib/util/embedded.ts";
-import { folderWith, posixTest, withVariables } from "../fakes.ts";
+import {
+  folderWith,
+  posixTest,
+  withVariables,
+} from "../../../support/languages/fakes.ts";
 
 posixTest("Java: the probe's options follow the user's", () => {
   const load = probe.install!("", { bin: "java" } as never);

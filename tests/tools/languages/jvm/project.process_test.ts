@@ -16,7 +16,7 @@ import {
   posixTest,
   touch,
   withVariables,
-} from "../fakes.ts";
+} from "../../../support/languages/fakes.ts";
 
 /** Returns a class file that refers to some classes, after a constant that takes two slots. */
 function classFile(...names: string[]) {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { importRootOf } from "../../../../lib/tools/languages/python/imports.ts";
 import { replaced } from "../../../support/replaced.ts";
-import { folderWith, posixTest } from "../fakes.ts";
+import { folderWith, posixTest } from "../../../support/languages/fakes.ts";
 
 posixTest(
   "Python: a script gets the folder of its imports only if the interpreter lacks them",

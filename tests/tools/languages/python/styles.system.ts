@@ -21,7 +21,10 @@ import {
 } from "../../../../lib/tools/languages/shared/probe.ts";
 import { byForm } from "../../../support/form.ts";
 import { Project } from "../../../support/source_project.ts";
-import { MINORS, provideEnvironment } from "./versions.ts";
+import {
+  MINORS,
+  provideEnvironment,
+} from "../../../support/languages/versions.ts";
 
 const FOLDER = fileURLToPath(
   new URL("../../../fixtures/python_styles/", import.meta.url),

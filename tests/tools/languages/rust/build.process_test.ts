@@ -14,7 +14,7 @@ import {
   posixTest,
   sourceIn,
   withVariables,
-} from "../fakes.ts";
+} from "../../../support/languages/fakes.ts";
 
 function target(name: string, src_path: string, kind = "bin", type = "bin") {
   return { name, src_path, kind: [kind], crate_types: [type] };

@@ -23,7 +23,13 @@ import {
   findSendingStack,
   findWaitingStacks,
 } from "../../../../lib/tools/languages/rust/stacks.ts";
-import { fakeTools, folderWith, ints, posixTest, sourceIn } from "../fakes.ts";
+import {
+  fakeTools,
+  folderWith,
+  ints,
+  posixTest,
+  sourceIn,
+} from "../../../support/languages/fakes.ts";
 
 const own = (name: string, line = 1, file = "/p/a.rs"): Frame => ({
   name,

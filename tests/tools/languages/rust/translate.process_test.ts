@@ -3,7 +3,12 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
 import { observer } from "../../../../lib/tools/languages/rust/observer.ts";
-import { folderWith, ints, posixTest, withVariables } from "../fakes.ts";
+import {
+  folderWith,
+  ints,
+  posixTest,
+  withVariables,
+} from "../../../support/languages/fakes.ts";
 
 const [WRITE, PROFILE] = [1, 5];
 

@@ -29,7 +29,7 @@ import {
   BuildFailure,
   runTool,
 } from "../../../../lib/tools/languages/shared/toolchain.ts";
-import { fakeProcesses } from "../../system/fake_processes.ts";
+import { fakeProcesses } from "../../../support/system/fake_processes.ts";
 import {
   fakeTools,
   folderWith,
@@ -37,7 +37,7 @@ import {
   sourceIn,
   touch,
   withVariables,
-} from "../fakes.ts";
+} from "../../../support/languages/fakes.ts";
 
 const SOURCE = sourceIn(".", compiler);
 

@@ -2,7 +2,11 @@
 import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { PYTHON, type Script, transcriptOf } from "./transcript.ts";
+import {
+  PYTHON,
+  type Script,
+  transcriptOf,
+} from "../../../support/process/transcript.ts";
 
 const IMPORTS =
   "import ctypes, os, select, signal, struct, sys, threading, time\nlibc = ctypes.CDLL(None)\n";

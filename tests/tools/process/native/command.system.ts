@@ -6,7 +6,7 @@ import { firstOfMonth } from "../../../../lib/tools/process/node_clock.ts";
 import { outcome } from "../../../support/outcome.ts";
 import { BUGS, programOf } from "../../../fixtures/bugs/bugs.ts";
 import { BIN, GYRE, run, TEST } from "../../../support/gyre.ts";
-import { PYTHON } from "./transcript.ts";
+import { PYTHON } from "../../../support/process/transcript.ts";
 
 Deno.test("--virtual-time: a seed gives the same history, byte for byte", async () => {
   const { bin, args } = programOf(BUGS[0]!, "fixed");

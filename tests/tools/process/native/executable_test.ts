@@ -16,7 +16,7 @@ import {
   readExecutables,
 } from "../../../../lib/tools/process/native/usage.ts";
 import { replaced } from "../../../support/replaced.ts";
-import { PID } from "./fake_kernel.ts";
+import { PID } from "../../../support/process/fake_kernel.ts";
 import {
   A,
   B,
@@ -26,7 +26,7 @@ import {
   installProgram,
   mapProgram,
   STACK_AT,
-} from "./fake_node.ts";
+} from "../../../support/process/fake_node.ts";
 
 const OWN = [{ name: "main", start: 0x100, end: 0x200 }];
 

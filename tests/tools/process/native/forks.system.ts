@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { loadGlibc } from "../../../../lib/tools/process/native/glibc.ts";
 import { cString, libc } from "../../../../lib/tools/process/native/libc.ts";
 import { Tracee } from "../../../../lib/tools/process/native/tracee.ts";
-import { PYTHON, transcriptOf } from "./transcript.ts";
+import { PYTHON, transcriptOf } from "../../../support/process/transcript.ts";
 
 loadGlibc();
 

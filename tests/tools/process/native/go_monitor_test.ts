@@ -3,7 +3,7 @@ import type { Executable } from "../../../../lib/tools/process/native/executable
 import { GoMonitor } from "../../../../lib/tools/process/native/go_monitor.ts";
 import type { Thread } from "../../../../lib/tools/process/native/tasks.ts";
 import type { CallName } from "../../../../lib/tools/process/native/x86_64.ts";
-import { FakeNode, START_NS } from "./fake_node.ts";
+import { FakeNode, START_NS } from "../../../support/process/fake_node.ts";
 
 const program = (name?: string) =>
   ({ runtime: name && { name } }) as Executable;

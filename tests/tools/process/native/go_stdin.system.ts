@@ -6,7 +6,7 @@ import { Elf } from "../../../../lib/tools/languages/shared/elf.ts";
 import { byForm } from "../../../support/form.ts";
 import { withGoBuild } from "./go_build.ts";
 import { stopsPerMessage } from "./stops.ts";
-import { transcriptOf } from "./transcript.ts";
+import { transcriptOf } from "../../../support/process/transcript.ts";
 
 /** The second line doesn't fit into the pipe. */
 const LINES = ["first", "x".repeat(10_000), "last"];

@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { openMachine } from "../../../../lib/tools/process/open_machine.ts";
 import { echoInPython, run } from "../../../support/gyre.ts";
-import { PYTHON, transcriptOf } from "./transcript.ts";
+import { PYTHON, transcriptOf } from "../../../support/process/transcript.ts";
 
 Deno.test("native: sockets fail as without a network, and nothing arrives outside", async () => {
   using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });

@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { notEqual } from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { cpSync } from "node:fs";
-import { PYTHON, transcriptOf } from "./transcript.ts";
+import { PYTHON, transcriptOf } from "../../../support/process/transcript.ts";
 
 const SCRIPT =
   "setTimeout(() => console.log(Math.random(), performance.now()), 60000)";

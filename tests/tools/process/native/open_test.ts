@@ -8,7 +8,7 @@ import {
   tryTracer,
 } from "../../../../lib/tools/process/native/open.ts";
 import { replaced } from "../../../support/replaced.ts";
-import { Kernel } from "./fake_kernel.ts";
+import { Kernel } from "../../../support/process/fake_kernel.ts";
 
 Deno.test("native programs need Deno on Linux for x86-64", () => {
   const lack = (change = {}) =>

@@ -6,8 +6,8 @@ import type {
 import type { Breakpoints } from "../../../../lib/tools/process/native/breakpoints.ts";
 import { Scheduler } from "../../../../lib/tools/process/native/scheduler.ts";
 import type { Wait } from "../../../../lib/tools/process/native/outcome.ts";
-import { signalSet } from "./fake_kernel.ts";
-import { FakeNode, START_NS } from "./fake_node.ts";
+import { signalSet } from "../../../support/process/fake_kernel.ts";
+import { FakeNode, START_NS } from "../../../support/process/fake_node.ts";
 
 const PLAIN = { busyMs: 1, interleaves: false };
 const INTERLEAVING = { busyMs: 1, interleaves: true };

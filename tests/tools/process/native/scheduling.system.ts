@@ -8,7 +8,7 @@ import { outcome } from "../../../support/outcome.ts";
 import { BUGS, programOf } from "../../../fixtures/bugs/bugs.ts";
 import { withGoBuild } from "./go_build.ts";
 import { GYRE } from "../../../support/gyre.ts";
-import { transcriptOf } from "./transcript.ts";
+import { transcriptOf } from "../../../support/process/transcript.ts";
 
 Deno.test("native: Go's monitor promptly frees the processor of a busy or blocked goroutine", () =>
   withGoBuild(["programs", "monitor.go"], async (bin) => {

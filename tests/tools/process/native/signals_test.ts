@@ -8,8 +8,12 @@ import {
   signalProcess,
 } from "../../../../lib/tools/process/native/signals.ts";
 import type { Wait } from "../../../../lib/tools/process/native/outcome.ts";
-import { PID, signalSet, type Task } from "./fake_kernel.ts";
-import { FakeNode, ID } from "./fake_node.ts";
+import {
+  PID,
+  signalSet,
+  type Task,
+} from "../../../support/process/fake_kernel.ts";
+import { FakeNode, ID } from "../../../support/process/fake_node.ts";
 
 const USR1 = signalSet(10);
 const wait: Wait = { untilNs: Infinity, finish: () => 0 };

@@ -9,7 +9,13 @@ import {
   seize,
   spawn,
 } from "../../../../lib/tools/process/native/spawn.ts";
-import { Kernel, PID, type Script, STOP, stop } from "./fake_kernel.ts";
+import {
+  Kernel,
+  PID,
+  type Script,
+  STOP,
+  stop,
+} from "../../../support/process/fake_kernel.ts";
 import {
   A,
   CODE_AT,
@@ -18,7 +24,7 @@ import {
   firstRandomBytes,
   mapProgram,
   STACK_AT,
-} from "./fake_node.ts";
+} from "../../../support/process/fake_node.ts";
 
 const command = {
   argv: ["/bin/node", "é"],

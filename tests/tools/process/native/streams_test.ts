@@ -10,7 +10,7 @@ import {
 } from "../../../../lib/tools/process/native/pipes.ts";
 import { Streams } from "../../../../lib/tools/process/native/streams.ts";
 import { stopClock } from "../../../support/stopped_clock.ts";
-import { Kernel, NONBLOCK } from "./fake_kernel.ts";
+import { Kernel, NONBLOCK } from "../../../support/process/fake_kernel.ts";
 
 function open(kernel: Kernel) {
   const chunks: string[] = [];

@@ -19,9 +19,14 @@ import {
   STOP,
   stop,
   type Task,
-} from "./fake_kernel.ts";
-import { A, CODE_AT, exec, STACK_AT } from "./fake_node.ts";
-import { FakeProgram, hostFor } from "./fake_program.ts";
+} from "../../../support/process/fake_kernel.ts";
+import {
+  A,
+  CODE_AT,
+  exec,
+  STACK_AT,
+} from "../../../support/process/fake_node.ts";
+import { FakeProgram, hostFor } from "../../../support/process/fake_program.ts";
 
 /** Returns a kernel whose first process starts a program, and then has some stops. */
 function kernelWith(...stops: number[]) {

@@ -23,7 +23,7 @@ import {
   STOP,
   stop,
   type Task,
-} from "./fake_kernel.ts";
+} from "../../../support/process/fake_kernel.ts";
 import {
   A,
   B,
@@ -33,8 +33,12 @@ import {
   ID,
   START_NS,
   statLine,
-} from "./fake_node.ts";
-import { FakeProgram, FOREVER, hostFor } from "./fake_program.ts";
+} from "../../../support/process/fake_node.ts";
+import {
+  FakeProgram,
+  FOREVER,
+  hostFor,
+} from "../../../support/process/fake_program.ts";
 
 const INTERLEAVING = { pace: { busyMs: 0, interleaves: true } };
 const [THREAD, SIGQUIT] = [0x10000, 3];

@@ -2,8 +2,8 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { Tasks } from "../../../../lib/tools/process/native/tasks.ts";
 import { Tracee } from "../../../../lib/tools/process/native/tracee.ts";
-import { PID, STOP } from "./fake_kernel.ts";
-import { A, FakeNode } from "./fake_node.ts";
+import { PID, STOP } from "../../../support/process/fake_kernel.ts";
+import { A, FakeNode } from "../../../support/process/fake_node.ts";
 
 Deno.test("tracee: memory that can't be read is 0, and address 0 is never written", () => {
   using node = new FakeNode();

@@ -2,7 +2,7 @@ import process from "node:process";
 import { assertEquals } from "@std/assert";
 import { Vdso } from "../../../../lib/tools/process/native/vdso.ts";
 import { NodeClock } from "../../../../lib/tools/process/node_clock.ts";
-import { Kernel } from "./fake_kernel.ts";
+import { Kernel } from "../../../support/process/fake_kernel.ts";
 
 Deno.test("vDSO: a thread gets the clock, and its readings move it", () => {
   using kernel = new Kernel();

@@ -9,8 +9,8 @@ import {
   startTicks,
   Watchdog,
 } from "../../../../lib/tools/process/native/watchdog.ts";
-import { Kernel, PID } from "./fake_kernel.ts";
-import { statLine } from "./fake_node.ts";
+import { Kernel, PID } from "../../../support/process/fake_kernel.ts";
+import { statLine } from "../../../support/process/fake_node.ts";
 
 function watch(kernel: Kernel) {
   const watchdog = new Watchdog(PID);

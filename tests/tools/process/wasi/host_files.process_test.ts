@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { join } from "node:path";
 import { HostEntries } from "../../../../lib/tools/process/wasi/host_files.ts";
 import { Directory, File } from "../../../../lib/tools/process/wasi/shim.ts";
-import { inFolder } from "../../../commands/folder.ts";
+import { inFolder } from "../../../support/commands/folder.ts";
 import { test } from "../../../support/permissions.ts";
 
 test("WASI: a file of the machine is copied once, unless it is huge or the program has its own", () =>

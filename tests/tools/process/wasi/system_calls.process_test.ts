@@ -27,7 +27,7 @@ import { Input } from "../../../../lib/tools/process/wasi/streams.ts";
 import { runProgram } from "../../../../lib/tools/process/wasi/system_calls.ts";
 import { test } from "../../../support/permissions.ts";
 import { replaced } from "../../../support/replaced.ts";
-import { folderWith } from "../../languages/fakes.ts";
+import { folderWith } from "../../../support/languages/fakes.ts";
 import {
   assemble,
   call,
@@ -35,7 +35,7 @@ import {
   ERRNO_AT,
   store,
   storeText,
-} from "./assembler.ts";
+} from "../../../support/process/assembler.ts";
 import {
   DATA_AT,
   EVENTS_AT,
@@ -48,7 +48,7 @@ import {
   STDIN,
   STDOUT,
   write,
-} from "./programs.ts";
+} from "../../../support/process/wasi_programs.ts";
 
 const [BADF, INVAL, IO] = [8, 28, 29];
 const FILE = 4;

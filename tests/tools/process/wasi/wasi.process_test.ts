@@ -30,7 +30,7 @@ import {
   growMemory,
   HEADER,
   TRAP,
-} from "./assembler.ts";
+} from "../../../support/process/assembler.ts";
 import {
   CAT,
   CLOCK,
@@ -47,7 +47,7 @@ import {
   STDOUT,
   withProgram,
   write,
-} from "./programs.ts";
+} from "../../../support/process/wasi_programs.ts";
 
 const CALLS = 1000;
 const FILE = 4;

@@ -6,8 +6,12 @@ import { fileURLToPath } from "node:url";
 import { seed } from "../../../support/form.ts";
 import { outcome } from "../../../support/outcome.ts";
 import { root } from "../../../support/root.ts";
-import { forever } from "./assembler.ts";
-import { print, STDERR, withProgram } from "./programs.ts";
+import { forever } from "../../../support/process/assembler.ts";
+import {
+  print,
+  STDERR,
+  withProgram,
+} from "../../../support/process/wasi_programs.ts";
 
 const MAIN = fileURLToPath(new URL("main.ts", root));
 const EXIT = { valid: 0, unknown: 2, failed: 255 };

@@ -19,7 +19,7 @@ import {
 import { WasiGuest } from "../../../../lib/tools/process/wasi/wasi_guest.ts";
 import { replaced } from "../../../support/replaced.ts";
 import { stopClock } from "../../../support/stopped_clock.ts";
-import { hostFor } from "../native/fake_program.ts";
+import { hostFor } from "../../../support/process/fake_program.ts";
 
 function start(
   step: (channel: Channel, advice: string) => Turn,

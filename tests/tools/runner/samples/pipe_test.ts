@@ -12,7 +12,7 @@ import {
 } from "../../../../lib/tools/runner/samples/pipe.ts";
 import { runWorkloadSamples } from "../../../../lib/tools/runner/samples/workload_samples.ts";
 import type { TestOptions } from "../../../../lib/tools/runner/options.ts";
-import { optionsOf } from "../records.ts";
+import { optionsOf } from "../../../support/runner/records.ts";
 
 const SAMPLE = { name: "s", input: ["a", "b"], expected: ["x"], timeoutMs: 50 };
 const EXIT = { code: 0, signal: null };

@@ -20,7 +20,7 @@ import {
 import { createSetUp, setUp } from "../../../fixtures/raft/raft.ts";
 import { byForm } from "../../../support/form.ts";
 import { test } from "../../../support/permissions.ts";
-import { optionsOf } from "../../runner/records.ts";
+import { optionsOf } from "../../../support/runner/records.ts";
 import { program } from "./program.ts";
 
 type SetUp = typeof setUp;

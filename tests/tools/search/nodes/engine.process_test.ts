@@ -19,7 +19,7 @@ import type { Workers } from "../../../../lib/tools/search/workers.ts";
 import { UsageError } from "../../../../lib/util/command_line.ts";
 import { temporaryFolder, test } from "../../../support/permissions.ts";
 import { replaced } from "../../../support/replaced.ts";
-import { optionsOf } from "../../runner/records.ts";
+import { optionsOf } from "../../../support/runner/records.ts";
 import { program } from "./program.ts";
 
 const MODULE = new URL("program.ts", import.meta.url).href;

@@ -8,7 +8,7 @@ import { usageText } from "../../../../lib/tools/search/nodes/usage_text.ts";
 import { WorkerError } from "../../../../lib/tools/search/watched_worker.ts";
 import { OptionError } from "../../../../lib/util/option_error.ts";
 import { test } from "../../../support/permissions.ts";
-import { messageOf, resultOf } from "../../runner/records.ts";
+import { messageOf, resultOf } from "../../../support/runner/records.ts";
 
 Deno.test("the simulator's error about an option names its flag, if it has one", () => {
   const errorOf = (option: string) => new OptionError(option, "is wrong");

@@ -17,7 +17,7 @@ import {
   createRunLink,
   settingsLines,
 } from "../../../../lib/tools/search/nodes/run_notes.ts";
-import { optionsOf } from "../../runner/records.ts";
+import { optionsOf } from "../../../support/runner/records.ts";
 import { fingerprint } from "../fingerprint.ts";
 
 const moduleWith = (code: string) =>

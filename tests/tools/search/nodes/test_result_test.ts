@@ -8,7 +8,7 @@ import { plan } from "../../../../lib/tools/search/nodes/plan.ts";
 import { Recording } from "../../../../lib/tools/search/nodes/recording.ts";
 import { toSeedResult } from "../../../../lib/tools/search/nodes/tables.ts";
 import { toTestResult } from "../../../../lib/tools/search/nodes/test_result.ts";
-import { historyOf } from "../../runner/records.ts";
+import { historyOf } from "../../../support/runner/records.ts";
 
 const OPTIONS = { seed: 1, setUp() {} };
 

@@ -5,9 +5,17 @@ import {
   findRaftCause,
 } from "../../../../../lib/testing/explain/detectors/raft/find_broken_rule.ts";
 import { createSubject } from "../../../../../lib/testing/explain/messages/subject.ts";
-import { LOST, present, tell } from "../../scripted_run.ts";
-import { BREACHES } from "./breaches.ts";
-import { playScript, type RaftRun, type RaftScript } from "./raft_run.ts";
+import {
+  LOST,
+  present,
+  tell,
+} from "../../../../support/explain/scripted_run.ts";
+import { BREACHES } from "../../../../support/explain/raft_breaches.ts";
+import {
+  playScript,
+  type RaftRun,
+  type RaftScript,
+} from "../../../../support/explain/raft_run.ts";
 
 function brokenKind(script: RaftScript): string | undefined {
   return findBrokenRule(playScript(script).table())?.kind;

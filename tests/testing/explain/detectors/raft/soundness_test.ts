@@ -4,7 +4,7 @@ import type { RaftCause } from "../../../../../lib/testing/explain/detectors/cau
 import { findBrokenRule } from "../../../../../lib/testing/explain/detectors/raft/find_broken_rule.ts";
 import { Random } from "../../../../../lib/util/random.ts";
 import { byForm, seed } from "../../../../support/form.ts";
-import { tell, upTo } from "../../scripted_run.ts";
+import { tell, upTo } from "../../../../support/explain/scripted_run.ts";
 import {
   drawVariant,
   type Mistake,
@@ -12,8 +12,12 @@ import {
   PLAIN,
   playRaft,
   type Variant,
-} from "./model.ts";
-import { ODD_SPELLINGS, type Spelling, SPELLINGS } from "./spellings.ts";
+} from "../../../../support/explain/raft_model.ts";
+import {
+  ODD_SPELLINGS,
+  type Spelling,
+  SPELLINGS,
+} from "../../../../support/explain/raft_spellings.ts";
 
 const RUNS = byForm(10, 500);
 const asItIs: Spelling = (fields) => fields;

@@ -5,9 +5,14 @@ import {
   replayStores,
   selectUntil,
 } from "../../../../../lib/testing/explain/detectors/stores/accesses.ts";
-import { historyOf } from "../../../checkers/history.ts";
-import { CONFLICT, Key, type KeyScript, playOnKey } from "./scripted_key.ts";
-import { errorBody, Run } from "../../scripted_run.ts";
+import { historyOf } from "../../../../support/checkers/history.ts";
+import {
+  CONFLICT,
+  Key,
+  type KeyScript,
+  playOnKey,
+} from "../../../../support/explain/scripted_key.ts";
+import { errorBody, Run } from "../../../../support/explain/scripted_run.ts";
 
 /** Describes each access, and the key's value before it. */
 function replay(script: KeyScript, store?: string): string[] {

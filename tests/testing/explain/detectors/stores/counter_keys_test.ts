@@ -1,8 +1,8 @@
 import { assertEquals } from "@std/assert";
 import { replayStores } from "../../../../../lib/testing/explain/detectors/stores/accesses.ts";
 import { selectCounterAccesses } from "../../../../../lib/testing/explain/detectors/stores/counter_keys.ts";
-import { CONFLICT, Key } from "./scripted_key.ts";
-import { Run } from "../../scripted_run.ts";
+import { CONFLICT, Key } from "../../../../support/explain/scripted_key.ts";
+import { Run } from "../../../../support/explain/scripted_run.ts";
 
 type Steps = (a: Key, b: Key) => unknown;
 

@@ -3,8 +3,12 @@ import { ALL_RULES } from "../../../../../lib/testing/explain/causes/programs.ts
 import { findCauses } from "../../../../../lib/testing/explain/causes/rules.ts";
 import { findStoreMisuses } from "../../../../../lib/testing/explain/detectors/stores/find_misuses.ts";
 import type { Subject } from "../../../../../lib/testing/explain/messages/subject.ts";
-import { CONFLICT, type KeyScript, playOnKey } from "./scripted_key.ts";
-import { present } from "../../scripted_run.ts";
+import {
+  CONFLICT,
+  type KeyScript,
+  playOnKey,
+} from "../../../../support/explain/scripted_key.ts";
+import { present } from "../../../../support/explain/scripted_run.ts";
 
 /** The script runs during an addition. Then n0 reads 5 from the key, and returns it. */
 function miscount(

@@ -6,7 +6,7 @@ import {
   type Key,
   type KeyScript,
   playOnKey,
-} from "./scripted_key.ts";
+} from "../../../../support/explain/scripted_key.ts";
 
 /** Whether a conflict is ignored, if n0 runs some steps during an addition. */
 function isIgnored(during: KeyScript, change = {}, after?: KeyScript): boolean {

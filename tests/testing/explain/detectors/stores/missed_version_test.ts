@@ -1,7 +1,10 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Facts } from "../../../../../lib/testing/checkers/facts.ts";
 import { explainsProblem } from "../../../../../lib/testing/explain/detectors/stores/missed_version.ts";
-import { createMessage, Run } from "../../scripted_run.ts";
+import {
+  createMessage,
+  Run,
+} from "../../../../support/explain/scripted_run.ts";
 
 interface Circumstances extends Facts {
   key?: string;

@@ -2,8 +2,13 @@ import { assert, assertEquals } from "@std/assert";
 import { replayStores } from "../../../../../lib/testing/explain/detectors/stores/accesses.ts";
 import type { Overwrite } from "../../../../../lib/testing/explain/detectors/stores/misuse.ts";
 import { findOverwrite } from "../../../../../lib/testing/explain/detectors/stores/overwrite.ts";
-import { CONFLICT, Key, type KeyScript, playOnKey } from "./scripted_key.ts";
-import { type Run, tell } from "../../scripted_run.ts";
+import {
+  CONFLICT,
+  Key,
+  type KeyScript,
+  playOnKey,
+} from "../../../../support/explain/scripted_key.ts";
+import { type Run, tell } from "../../../../support/explain/scripted_run.ts";
 
 function find(
   script: KeyScript,

@@ -3,8 +3,12 @@ import { replayStores } from "../../../../../lib/testing/explain/detectors/store
 import { findStoreMisuses } from "../../../../../lib/testing/explain/detectors/stores/find_misuses.ts";
 import type { StaleRead } from "../../../../../lib/testing/explain/detectors/stores/misuse.ts";
 import { findStaleRead } from "../../../../../lib/testing/explain/detectors/stores/stale_read.ts";
-import { CONFLICT, Key, type KeyScript } from "./scripted_key.ts";
-import { Run } from "../../scripted_run.ts";
+import {
+  CONFLICT,
+  Key,
+  type KeyScript,
+} from "../../../../support/explain/scripted_key.ts";
+import { Run } from "../../../../support/explain/scripted_run.ts";
 
 /** n1 stores 70. Then come the steps before and during a client's read at n0. */
 function find(

@@ -5,8 +5,12 @@ import {
   createSubject,
   type Subject,
 } from "../../../../../lib/testing/explain/messages/subject.ts";
-import { Key, type KeyScript, playOnKey } from "./scripted_key.ts";
-import { tell } from "../../scripted_run.ts";
+import {
+  Key,
+  type KeyScript,
+  playOnKey,
+} from "../../../../support/explain/scripted_key.ts";
+import { tell } from "../../../../support/explain/scripted_run.ts";
 
 /** n1 stores 5, and n0 returns it in a final read of a run that passes. */
 function find(

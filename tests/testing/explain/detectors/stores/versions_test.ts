@@ -6,7 +6,7 @@ import {
   holdsEntries,
   stripMetadata,
 } from "../../../../../lib/testing/explain/detectors/stores/versions.ts";
-import { Run } from "../../scripted_run.ts";
+import { Run } from "../../../../support/explain/scripted_run.ts";
 
 Deno.test("a version's numbers are ordered by their fields, also in JSON strings", () => {
   assertEquals(extractNumbers({ b: "[2]", c: 3, a: 1, by: "n1", none: null }), [

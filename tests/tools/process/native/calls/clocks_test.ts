@@ -1,6 +1,12 @@
 import { assertEquals } from "@std/assert";
 import { GoMonitor } from "../../../../../lib/tools/process/native/go_monitor.ts";
-import { A, B, FakeNode, START_NS, WALL_S } from "../fake_node.ts";
+import {
+  A,
+  B,
+  FakeNode,
+  START_NS,
+  WALL_S,
+} from "../../../../support/process/fake_node.ts";
 
 const [REALTIME, MONOTONIC, REALTIME_COARSE, BOOTTIME] = [0, 1, 5, 7];
 const [ABSOLUTE, EINTR] = [1, 4];

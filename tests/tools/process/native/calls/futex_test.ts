@@ -3,7 +3,13 @@ import { Unsupported } from "../../../../../lib/tools/process/guest.ts";
 import { wakeJoiners } from "../../../../../lib/tools/process/native/calls/futex.ts";
 import type { Wait } from "../../../../../lib/tools/process/native/outcome.ts";
 import type { Thread } from "../../../../../lib/tools/process/native/tasks.ts";
-import { A, B, FakeNode, START_NS, WALL_S } from "../fake_node.ts";
+import {
+  A,
+  B,
+  FakeNode,
+  START_NS,
+  WALL_S,
+} from "../../../../support/process/fake_node.ts";
 
 const [WAIT, WAKE, WAIT_BITSET, WAKE_BITSET] = [0, 1, 9, 10];
 const [PRIVATE, ON_WALL_CLOCK] = [128, 256];

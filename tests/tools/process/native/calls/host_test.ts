@@ -3,8 +3,15 @@ import { assertEquals, assertThrows } from "@std/assert";
 import { Unsupported } from "../../../../../lib/tools/process/guest.ts";
 import { HANDLED } from "../../../../../lib/tools/process/native/calls/handlers.ts";
 import type { CallName } from "../../../../../lib/tools/process/native/x86_64.ts";
-import { MODE, PID } from "../fake_kernel.ts";
-import { A, B, CODE_AT, FakeNode, mapProgram, WALL_S } from "../fake_node.ts";
+import { MODE, PID } from "../../../../support/process/fake_kernel.ts";
+import {
+  A,
+  B,
+  CODE_AT,
+  FakeNode,
+  mapProgram,
+  WALL_S,
+} from "../../../../support/process/fake_node.ts";
 
 Deno.test("host: every node sees the same idle machine", () => {
   using node = new FakeNode();

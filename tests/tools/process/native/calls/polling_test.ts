@@ -1,6 +1,13 @@
 import { assertEquals } from "@std/assert";
 import type { After } from "../../../../../lib/tools/process/native/outcome.ts";
-import { A, B, C, D, FakeNode, START_NS } from "../fake_node.ts";
+import {
+  A,
+  B,
+  C,
+  D,
+  FakeNode,
+  START_NS,
+} from "../../../../support/process/fake_node.ts";
 
 const [IN, OUT] = [1, 4];
 const pollfd = (fd: number, events: number, returned = 0) =>

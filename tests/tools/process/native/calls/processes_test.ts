@@ -1,8 +1,8 @@
 import { assertEquals } from "@std/assert";
 import { addStartedTask } from "../../../../../lib/tools/process/native/calls/processes.ts";
 import type { After } from "../../../../../lib/tools/process/native/outcome.ts";
-import { PID, STOP } from "../fake_kernel.ts";
-import { A, B, FakeNode, ID } from "../fake_node.ts";
+import { PID, STOP } from "../../../../support/process/fake_kernel.ts";
+import { A, B, FakeNode, ID } from "../../../../support/process/fake_node.ts";
 
 const [CLONE, VFORK, ESRCH] = [56, 58, 3];
 const [THREAD, PARENT_SETTID, CHILD_SETTID] = [0x10000, 0x100000, 0x1000000];

@@ -1,8 +1,15 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { Unsupported } from "../../../../../lib/tools/process/guest.ts";
 import type { After } from "../../../../../lib/tools/process/native/outcome.ts";
-import { PID } from "../fake_kernel.ts";
-import { A, B, C, FakeNode, ID, START_NS } from "../fake_node.ts";
+import { PID } from "../../../../support/process/fake_kernel.ts";
+import {
+  A,
+  B,
+  C,
+  FakeNode,
+  ID,
+  START_NS,
+} from "../../../../support/process/fake_node.ts";
 
 const [ESRCH, EAGAIN, EINVAL] = [3, 11, 22];
 

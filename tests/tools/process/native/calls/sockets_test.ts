@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { assertEquals } from "@std/assert";
-import { A, B, FakeNode } from "../fake_node.ts";
+import { A, B, FakeNode } from "../../../../support/process/fake_node.ts";
 
 const [EADDRNOTAVAIL, ENETUNREACH, ECONNREFUSED] = [99, 101, 111];
 const IPV4 = "0200 18eb 7f000001";

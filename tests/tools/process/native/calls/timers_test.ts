@@ -1,8 +1,14 @@
 import { Buffer } from "node:buffer";
 import { assertEquals } from "@std/assert";
 import { ints, longs } from "../../../../../lib/tools/process/native/linux.ts";
-import { PID } from "../fake_kernel.ts";
-import { A, B, FakeNode, START_NS, WALL_S } from "../fake_node.ts";
+import { PID } from "../../../../support/process/fake_kernel.ts";
+import {
+  A,
+  B,
+  FakeNode,
+  START_NS,
+  WALL_S,
+} from "../../../../support/process/fake_node.ts";
 
 const [REALTIME, MONOTONIC, ABSOLUTE, EINVAL] = [0, 1, 1, 22];
 

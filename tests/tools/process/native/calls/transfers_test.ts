@@ -3,8 +3,19 @@ import { assertEquals, assertThrows } from "@std/assert";
 import { Unsupported } from "../../../../../lib/tools/process/guest.ts";
 import { awaitRoom } from "../../../../../lib/tools/process/native/calls/transfers.ts";
 import type { Wait } from "../../../../../lib/tools/process/native/outcome.ts";
-import { MODE, NONBLOCK, PID } from "../fake_kernel.ts";
-import { A, B, C, FakeNode, firstRandomBytes, START_NS } from "../fake_node.ts";
+import {
+  MODE,
+  NONBLOCK,
+  PID,
+} from "../../../../support/process/fake_kernel.ts";
+import {
+  A,
+  B,
+  C,
+  FakeNode,
+  firstRandomBytes,
+  START_NS,
+} from "../../../../support/process/fake_node.ts";
 
 const DONTWAIT = 0x40;
 

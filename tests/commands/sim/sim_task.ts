@@ -1,0 +1,35 @@
+/** Runs `deno task sim` in a temporary folder. */
+import { outcome } from "../../support/outcome.ts";
+import { runScriptIn } from "../../support/run_script.ts";
+import { temporaryFolder } from "../../support/permissions.ts";
+
+export const script = new URL(
+  "../../../lib/commands/sim/cli.ts",
+  import.meta.url,
+);
+
+export const directory = temporaryFolder();
+
+export const sim = (...args: string[]) =>
+  runScriptIn(directory, script, ...args);
+
+/** Runs the task in a process. */
+export const simProcess = (...args: string[]) =>
+  outcome([Deno.execPath(), "run", "-A", script.href, ...args], {
+    cwd: directory,
+  });
+
+export const lib = new URL("../../../lib/", import.meta.url).href;
+
+export const ECHO = ["--seed", "1", "--workload", "echo", "--faults", "none"];
+
+/** Writes a module. Each needs its own name, because `runScript` loads modules once. */
+export function write(name: string, text: string): string {
+  const file = `${directory}/${name}.ts`;
+  Deno.writeTextFileSync(file, text, { createNew: true });
+  return file;
+}
+
+/** Simulates a module's node with 10 echo requests. */
+export const simFile = (name: string, text: string, ...options: string[]) =>
+  sim("--node", write(name, text), ...ECHO, "--ops", "10", ...options);

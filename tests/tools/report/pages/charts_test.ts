@@ -1,0 +1,172 @@
+/** The charts and tables of a report's figures. */
+import { assertEquals } from "@std/assert";
+import type { Summary } from "../../../../lib/tools/diagnosis/analysis/summary.ts";
+import type { TrafficFigures } from "../../../../lib/tools/diagnosis/analysis/traffic_figures.ts";
+import { drawCharts } from "../../../../lib/tools/report/pages/charts.ts";
+import { figuresPane } from "../../../../lib/tools/report/pages/figures_pane.ts";
+import { trafficParts } from "../../../../lib/tools/report/pages/traffic_part.ts";
+import type { TestResult } from "../../../../lib/tools/runner/result.ts";
+import { markup } from "../../../../lib/util/html.ts";
+
+const request = (invokedAt: number, ms: number, fields = {}) => (
+  {
+    index: 1,
+    node: "n0",
+    request: { type: "read" },
+    status: "ok",
+    invokedAt,
+    completedAt: invokedAt + ms,
+    ...fields,
+  }
+);
+const quick = (count: number) => Array(count).fill(request(0, 1));
+const charts = (
+  history: object[],
+  loadMs = 2000,
+  causedFaults: object[] = [],
+) => drawCharts({ history, loadMs, causedFaults } as unknown as TestResult);
+const tags = (html: { text: string } | undefined, name: string) =>
+  html?.text.match(RegExp(`<${name} .*?</${name}>`, "g")) ?? [];
+
+Deno.test("charts: they need ten requests before the final ones, and throughput two seconds", () => {
+  assertEquals(
+    Object.keys(charts([...quick(9), request(0, 1, { final: true })])),
+    [],
+  );
+  assertEquals(Object.keys(charts(quick(10), 1999)), ["Latency"]);
+  assertEquals(Object.keys(charts(quick(10))), ["Latency", "Throughput"]);
+});
+
+Deno.test("charts: latencies have a logarithmic scale, and the colour of their outcome", () => {
+  const { Latency } = charts([
+    request(-5, 0),
+    request(1000, 10, { status: "fail" }),
+    request(9000, Infinity, { status: "info" }),
+    request(500, 100, { status: "info", error: "<crash>" }),
+    ...quick(6),
+  ]);
+  assertEquals(tags(Latency, "circle").slice(0, 4), [
+    '<circle cx="60" cy="200" r="2" fill="var(--good)"><title>operation 1, read, n0: 0.0 ms</title></circle>',
+    '<circle cx="480" cy="120" r="2" fill="var(--mark)"><title>operation 1, read, n0: 10.0 ms</title></circle>',
+    '<circle cx="900" cy="0" r="2" fill="var(--bad)"><title>operation 1, read, n0: no reply</title></circle>',
+    '<circle cx="270" cy="80" r="2" fill="var(--bad)"><title>operation 1, read, n0: &lt;crash></title></circle>',
+  ]);
+  assertEquals(tags(Latency, "text"), [
+    '<text x="54" y="164" text-anchor="end">1 ms</text>',
+    '<text x="54" y="124" text-anchor="end">10 ms</text>',
+    '<text x="54" y="84" text-anchor="end">100 ms</text>',
+    '<text x="54" y="44" text-anchor="end">1 s</text>',
+    '<text x="60" y="220">0 s</text>',
+    '<text x="900" y="220" text-anchor="end">2 s</text>',
+  ]);
+});
+
+Deno.test("charts: a long test has at most 5000 points", () => {
+  assertEquals(tags(charts(quick(5001))["Latency"], "circle").length, 2501);
+});
+
+Deno.test("charts: throughput counts each second's successes, in front of the faults", () => {
+  const others = [
+    request(900, 200),
+    request(1000, 1, { status: "fail" }),
+    request(1999, 1),
+  ];
+  const fault = { kind: "kill", fromUs: 500_000, untilUs: 1_000_000 };
+  const { Throughput } = charts([...quick(8), ...others], 2000, [fault]);
+  assertEquals(Throughput?.text.split(/\n|(?=<rect|<line)/), [
+    '<div class="wide"><svg viewBox="0 -10 910 240" font-size="12">',
+    '<rect x="270" y="0" width="210" height="200" fill="var(--line)"><title>kill</title></rect>',
+    '<line x1="60" x2="900" y1="0" y2="0" stroke="var(--edge)" stroke-width=".5"/><text x="54" y="4" text-anchor="end">8/s</text>',
+    '<line x1="60" x2="900" y1="200" y2="200" stroke="var(--edge)" stroke-width=".5"/><text x="54" y="204" text-anchor="end">0</text>',
+    '<rect x="60" y="0" width="419" height="200" fill="var(--good)"><title>8/s</title></rect>',
+    '<rect x="480" y="175" width="419" height="25" fill="var(--good)"><title>1/s</title></rect>',
+    '<text x="60" y="220">0 s</text>',
+    '<text x="900" y="220" text-anchor="end">2 s</text></svg></div>',
+  ]);
+});
+
+const ROUTE = {
+  value: 5,
+  totalMs: 100,
+  hops: [
+    { src: "n0", dest: "n1", keptMs: 10, travelMs: 15 },
+    { src: "n1", dest: "n2", keptMs: 50, travelMs: 25 },
+  ],
+};
+const TRAFFIC = {
+  operations: 10,
+  types: [{ type: "tell", count: 25, failed: 0 }],
+  typical: ROUTE,
+  slowest: ROUTE,
+} as unknown as TrafficFigures;
+
+Deno.test("traffic: each hop's bars start where those above end", () => {
+  const { text } = markup`${trafficParts(TRAFFIC)["The paths of values"]}`;
+  assertEquals(text.slice(text.indexOf("<svg")).split(/\n|(?=<rect)/), [
+    '<svg viewBox="0 0 900 48" font-size="12" role="img" aria-label="The hops of the slowest value">',
+    '<text x="0" y="16">n0 → n1</text>',
+    '<rect x="110.0" y="4" width="62.0" height="16" fill="var(--mark)"/>',
+    '<rect x="172.0" y="4" width="93.0" height="16" fill="var(--accent)"/>',
+    '<text x="271.0" y="16">10 ms + 15 ms</text>',
+    '<text x="0" y="40">n1 → n2</text>',
+    '<rect x="265.0" y="28" width="310.0" height="16" fill="var(--mark)"/>',
+    '<rect x="575.0" y="28" width="155.0" height="16" fill="var(--accent)"/>',
+    '<text x="736.0" y="40">50 ms + 25 ms</text></svg></div>',
+  ]);
+});
+
+Deno.test("traffic: a section needs messages, and the chart a route", () => {
+  assertEquals(trafficParts({ ...TRAFFIC, types: [] }), {});
+  const short = trafficParts(
+    {
+      ...TRAFFIC,
+      operations: undefined,
+      slowest: { ...ROUTE, hops: [] },
+    } as unknown as TrafficFigures,
+  );
+  assertEquals(Object.keys(short), ["Messages by type", "The paths of values"]);
+  assertEquals(short["The paths of values"], "");
+});
+
+const FIGURES = {
+  operations: 1200,
+  ok: 1100,
+  fail: 60,
+  info: 40,
+  messagesPerOperation: 2.5,
+};
+const paneOf = (limits: object[], traffic?: object) =>
+  figuresPane({ figures: FIGURES, limits, traffic } as unknown as Summary).text;
+
+Deno.test("figures: without limits, the table has the measured figures and the counts", () => {
+  assertEquals(paneOf([]).split(/\n|(?=<tr>)/), [
+    '<section class="card pane" id="figures"><header><h2>Figures</h2><span class="soft">No limits apply to this run.</span></header>',
+    '<div class="body" tabindex="0"><table>',
+    '<tr><th></th><th class="number">this run</th></tr>',
+    '<tr><td>messages per operation</td><td class="number"><b>2.5</b></td></tr>',
+    '<tr><td>requests</td><td class="number">1,200</td></tr>',
+    '<tr><td>successful</td><td class="number">1,100</td></tr>',
+    '<tr><td>refused</td><td class="number">60</td></tr>',
+    '<tr><td>without a known result</td><td class="number">40</td></tr></table></div></section>',
+  ]);
+  assertEquals(paneOf([], { types: [] }).includes("per operation"), false);
+});
+
+Deno.test("figures: each limit has a gauge and a verdict, and a miss has its reasons", () => {
+  const html = paneOf([
+    { figure: "messagesPerOperation", value: 2.5, limit: 1, met: false },
+    { figure: "medianLatencyMs", value: 100, limit: 200, met: true },
+    { figure: "maximumLatencyMs", limit: 300, met: false, doubtful: true },
+  ], TRAFFIC);
+  assertEquals(html.split(/(?=<tr>)/).slice(1, 6), [
+    '<tr><th></th><th class="number">this run</th><th class="number">limit</th><th></th></tr>',
+    '<tr><td>messages per operation</td><td class="number"><b>2.5</b></td><td class="number">1.0</td><td class="invalid"><span class="gauge" style="--value:100%;--limit:70%"></span> too many</td></tr>',
+    '<tr><td>median latency</td><td class="number"><b>-</b></td><td class="number">200 ms</td><td class="valid"><span class="gauge" style="--value:35%;--limit:70%"></span> met</td></tr>',
+    '<tr><td>maximum latency</td><td class="number"><b>-</b></td><td class="number">300 ms</td><td class="unknown"><span class="gauge" style="--value:0%;--limit:70%"></span> not judged</td></tr>',
+    '<tr><td>requests</td><td class="number">1,200</td><td colspan="2"></td></tr>',
+  ]);
+  assertEquals(html.match(/(?<=<pre>)[^,<]*/g), [
+    "tell   2.5",
+    "The slowest value",
+  ]);
+});

@@ -1,0 +1,48 @@
+import { assertEquals } from "@std/assert";
+import { createHider } from "../../../../lib/tools/report/pages/secrets.ts";
+
+Deno.test("secrets: a value is hidden in a message, and in JSON that quotes the message", () => {
+  const forms = (
+    text: string,
+  ) => [text, JSON.stringify(text), JSON.stringify(JSON.stringify(text))];
+  const KEY = 'a"b\\cd';
+  assertEquals(
+    forms(KEY).map(createHider({ env: { KEY } })!),
+    forms("[hidden]"),
+  );
+});
+
+Deno.test("secrets: empty values, and names that each report has, are not secret", () => {
+  const env = { A: "", B: "broadcast", C: "lin-kv", D: "node.py" };
+  assertEquals(createHider({ env, program: "node.py" }), undefined);
+});
+
+Deno.test("a secret is hidden in the JSON of Python and of Go", () => {
+  const hide = createHider({ env: { KEY: "pä&wort" } })!;
+  for (const text of ["p\\u00e4&wort", "pä\\u0026wort"]) {
+    assertEquals(hide(text), "[hidden]");
+    assertEquals(hide(JSON.stringify(text)), '"[hidden]"');
+  }
+});
+
+Deno.test("secrets: any twelve characters of a value are hidden, and parts that overlap become one", () => {
+  const KEY = "abcdefghijklmn";
+  const hide = createHider({ env: { KEY, SHORT: "made-up!" } })!;
+  assertEquals(
+    [
+      KEY.slice(0, 11),
+      KEY.slice(2),
+      `x${KEY}y`,
+      KEY + KEY,
+      "made-up! and made-up!",
+    ]
+      .map(hide),
+    [
+      KEY.slice(0, 11),
+      "[hidden]",
+      "x[hidden]y",
+      "[hidden][hidden]",
+      "[hidden] and [hidden]",
+    ],
+  );
+});
