@@ -148,8 +148,8 @@ export class Chase {
    */
   #resume(steps: Iterator<Wait, void>, onEnd: () => void): void {
     let next = steps.next();
-    while (!next.done && next.value.until?.()) next = steps.next();
-    if (next.done) return onEnd();
+    while (next.done !== true && next.value.until?.()) next = steps.next();
+    if (next.done === true) return onEnd();
     const { time } = this.#cluster;
     const { maxMs, until } = next.value;
     const resume = () => {

@@ -83,7 +83,7 @@ export function explainWith<C extends AnyCause>(
   causes.sort((a, b) => a.atMs - b.atMs);
   // `collectFacts` gathers the finding's operations instead of searching for a bug.
   const onlyListsOperations = ({ kind }: { kind: C["kind"] }) =>
-    rules[kind].find === collectFacts;
+    Object.is(rules[kind].find, collectFacts);
   const explanations = causes.filter((cause) => !onlyListsOperations(cause));
   return [...explanations, ...causes.filter(onlyListsOperations)];
 }

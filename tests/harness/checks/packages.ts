@@ -40,7 +40,7 @@ export const PACKAGES: Checks = {
   "projects": {
     does: "types, tests and binaries of projects that use Gyre",
     full: tests("end_to_end/projects.system", "end_to_end/npm_script.system"),
-    shortTests: ["strictest", "binary", "npm test .* node@20"],
+    shortTests: ["loosest", "strictest", "binary", "npm test .* node@20"],
     isPortable: true,
   },
   "projects-2.7": {
