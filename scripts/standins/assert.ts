@@ -88,6 +88,24 @@ export function assertStringIncludes(
   }
 }
 
+/** Passes if `actual` matches a pattern. */
+export function assertMatch(
+  actual: string,
+  expected: RegExp,
+  msg?: string,
+): void {
+  asserting(() => nodeAssert.match(actual, expected), msg);
+}
+
+/** Passes unless `actual` matches a pattern. */
+export function assertNotMatch(
+  actual: string,
+  expected: RegExp,
+  msg?: string,
+): void {
+  asserting(() => nodeAssert.doesNotMatch(actual, expected), msg);
+}
+
 // deno-lint-ignore no-explicit-any
 type ErrorClass<E extends Error> = abstract new (...args: any[]) => E;
 

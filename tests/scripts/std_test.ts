@@ -3,6 +3,8 @@ import {
   assert,
   assertEquals,
   AssertionError,
+  assertMatch,
+  assertNotMatch,
   assertRejects,
   assertStrictEquals,
   assertStringIncludes,
@@ -47,6 +49,10 @@ Deno.test("@std/assert: each assertion passes and fails correctly", async () => 
   assertThrows(() => assertStrictEquals({}, {}), AssertionError);
   assertStringIncludes("abc", "b");
   assertThrows(() => assertStringIncludes("abc", "x"), AssertionError);
+  assertMatch("abc", /b/);
+  assertThrows(() => assertMatch("abc", /x/), AssertionError);
+  assertNotMatch("abc", /x/);
+  assertThrows(() => assertNotMatch("abc", /b/), AssertionError);
   assertThrows(() => assertThrows(() => {}), AssertionError);
   const error = assertThrows(
     () => {

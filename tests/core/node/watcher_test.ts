@@ -1,9 +1,11 @@
 /** What a tool learns of a node while it watches. */
-import { assertEquals } from "@std/assert";
-import { match } from "node:assert/strict";
+import { assertEquals, assertMatch } from "@std/assert";
 import type { Node } from "../../../lib/core/node/node.ts";
 import { WATCHER } from "../../../lib/core/node/watcher.ts";
-import { TestNode } from "../../../lib/testing/unit/mod.ts";
+import {
+  TestNode,
+  type TestNodeOptions,
+} from "../../../lib/testing/unit/mod.ts";
 import { errorLocation } from "../../../lib/util/error_location.ts";
 
 /** Stands for the calls of the user's code. */
@@ -19,7 +21,7 @@ function as<T>(calls: string, run: () => T): T {
 }
 
 /** Creates a node under a watcher. `starts` gets the type of each message that it sends, with what has started that. */
-function watched(setUp: (node: Node) => void) {
+function watched(setUp: (node: Node) => void, options: TestNodeOptions = {}) {
   const handlers: string[] = [];
   const starts: string[] = [];
   const watcher = {
@@ -35,7 +37,7 @@ function watched(setUp: (node: Node) => void) {
       return send(dest, body);
     };
     setUp(node);
-  });
+  }, options);
   const end = () => Object.assign(globalThis, { [WATCHER]: undefined });
   return { test, handlers, starts, [Symbol.dispose]: end };
 }
@@ -99,9 +101,27 @@ Deno.test("watcher: the error of an RPC has the stack of its call, but only whil
     await play(tool.test);
   }
   await play(new TestNode(setUp));
-  match(errors[0]!.stack!, /^RpcError: no reply from n2[^]*asksPeer/);
+  assertMatch(errors[0]!.stack!, /^RpcError: no reply from n2[^]*asksPeer/);
   assertEquals(errors[1]!.stack!.includes("asksPeer"), false);
   // `retry` and the stores wrap such an error.
   const wrapped = { cause: { cause: errors[0] } };
-  match(errorLocation(wrapped)!, /watcher_test\.ts:\d+/);
+  assertMatch(errorLocation(wrapped)!, /watcher_test\.ts:\d+/);
+});
+
+Deno.test("watcher: the error of an update's later RPC has the stack of the update's call", async () => {
+  const errors: Error[] = [];
+  using tool = watched((node) =>
+    node.on("go", function updatesKey() {
+      node.kv<number>("lin-kv").update("k", () => 1)
+        .catch((error) => errors.push(error));
+    }), { services: { "lin-kv": null } });
+  await tool.test.deliver(GO);
+  // The cas starts after `updatesKey` has returned.
+  const answer = (body: { type: string; value?: number; code?: number }) => {
+    const in_reply_to = tool.test.messages.at(-1)!.body.msg_id!;
+    return tool.test.deliver({ src: "lin-kv", body: { ...body, in_reply_to } });
+  };
+  await answer({ type: "read_ok", value: 0 });
+  await answer({ type: "error", code: 12 });
+  assertMatch(errors[0]!.stack!, /updatesKey/);
 });

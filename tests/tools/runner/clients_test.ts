@@ -155,6 +155,23 @@ Deno.test("a client that timed out is gone only from its next request on", async
   assertStringIncludes(busy.text, "to c2, which is gone: it waited 5 s");
 });
 
+Deno.test("lin-kv: a client waits for ten times the latency, but at least a second", async () => {
+  const getsReply = async (latencyMs: number, delayMs: number) => {
+    const { result } = await test(
+      `-w lin-kv --concurrency 2 --latency ${latencyMs}`,
+      (node) => async () => {
+        await node.sleep(delayMs);
+        return { value: 1 };
+      },
+    );
+    return result.history.some(({ status }) => status === "ok");
+  };
+  assertEquals(await getsReply(20, 900), true);
+  assertEquals(await getsReply(20, 1100), false);
+  assertEquals(await getsReply(300, 2900), true);
+  assertEquals(await getsReply(300, 3100), false);
+});
+
 Deno.test("the client of init is gone right after its reply", async () => {
   const { verdict, rejectedOutput } = await test(
     "-w echo --node-count 3",

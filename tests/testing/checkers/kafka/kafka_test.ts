@@ -161,6 +161,13 @@ Deno.test("logs: a poll skips nothing between the requested offset and its last 
   );
 });
 
+Deno.test("logs: each poll that skips a message is reported", () => {
+  const sends = [send("a", 0), send("b", 1), send("c", 2)];
+  const polls = [poll(0, [[2, "c"]]), poll(1, [[2, "c"]])];
+  const findings = check("skipped", ...sends, ...polls);
+  assertEquals(findings.map(({ values }) => values), [["a"], ["b"]]);
+});
+
 Deno.test("logs: a node's final polls return all confirmed messages from their first offset on", () => {
   assertProblems(
     check("lost", send("a", 0), poll(0, [], FINAL)),
