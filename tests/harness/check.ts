@@ -59,10 +59,13 @@ export const PACKAGE = {
 /** Runs the rest of the line on a terminal, without the variables of CI. */
 export const AS_TYPED = "run -A tests/harness/as_typed.ts";
 
+/** The option of `deno test` that gives each test a time limit. */
+export const TIME_LIMIT = "--preload=./tests/harness/time_limit.ts";
+
 /** Returns the arguments that run test files. Their paths are relative to `tests/`, and may have wildcards. */
 export function tests(...paths: string[]): string {
   const files = paths.map((path) => `tests/${path}.ts`);
-  return `test --no-check --parallel -A ${files.join(" ")}`;
+  return `test --no-check --parallel -A ${TIME_LIMIT} ${files.join(" ")}`;
 }
 
 /** Returns the forms of a script, given the options of the short one. */

@@ -9,6 +9,9 @@ const ignore = Deno.build.os !== "linux" ||
   variable("GYRE_BIN") !== undefined ||
   major < 2 || (major === 2 && minor < 9);
 
+/** Far more rounds of requests than a node needs to switch to sockets. */
+const MOST_ROUNDS = 200;
+
 /** Starts a node whose stdin and stdout are non-blocking sockets. */
 async function onSockets(): Promise<NodeProcess> {
   const node = new NodeProcess("--log-level", "error");
@@ -23,7 +26,8 @@ async function onSockets(): Promise<NodeProcess> {
         .match(/flags:\s*(\d+)/)!;
       return (parseInt(flags!, 8) & 0o4000) === 0; // O_NONBLOCK
     };
-    while (await blocks()) {
+    for (let round = 0; await blocks(); round++) {
+      assert(round < MOST_ROUNDS, `descriptor ${fd} still blocks`);
       for (let id = 0; id < 100; id++) {
         await node.request({ type: "echo", msg_id: id });
         assertEquals((await node.next()).body.in_reply_to, id);

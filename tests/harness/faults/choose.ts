@@ -1,8 +1,8 @@
 /** Chooses the faults and the test files of a run. */
-import { posix } from "node:path";
 import { Random } from "../../../lib/util/random.ts";
 import type { Checkout } from "./checkout.ts";
 import type { Fault } from "./fault.ts";
+import { testFolderOf } from "../mirror.ts";
 import { listFaults } from "./list_faults.ts";
 
 export const PRODUCT_FOLDERS: readonly string[] = ["lib", "playground"];
@@ -76,9 +76,8 @@ export function nearestFolder(
   fault: Fault,
   testFiles: readonly string[],
 ): string {
-  const source = posix.dirname(fault.file);
-  let folder = posix.join("tests", source.replace(/^lib(\/|$)/, ""));
-  const hasTests = () => testFiles.some((file) => isWithin(file, folder));
-  while (folder !== "tests" && !hasTests()) folder = posix.dirname(folder);
-  return folder;
+  return testFolderOf(
+    fault.file,
+    (folder) => testFiles.some((file) => isWithin(file, folder)),
+  );
 }

@@ -1,10 +1,11 @@
 /**
  * `deno task test`: runs the named files and folders, or else all groups. A folder or
- * a filter includes the slow tests. With `GYRE_ENTRY`, the gallery's folder stands for
- * the tests of that entry. Other arguments go to `deno test`.
+ * a filter includes the slow tests. A path in `lib/` brings the tests of its folder.
+ * With `GYRE_ENTRY`, the gallery's folder stands for the tests of that entry. Other
+ * arguments go to `deno test`.
  */
 import { existsSync, statSync } from "node:fs";
-import { relative } from "node:path";
+import { relative, sep } from "node:path";
 import {
   ENTRY_TESTS,
   pickNamesIn,
@@ -12,6 +13,8 @@ import {
   WANTED,
 } from "../../gallery/selection.ts";
 import { filesLike } from "../../support/files.ts";
+import { TIME_LIMIT } from "../check.ts";
+import { testFolderOf } from "../mirror.ts";
 import { GROUPS } from "./load.ts";
 import { TEST_PERMISSIONS } from "./permissions.ts";
 
@@ -22,7 +25,7 @@ const groups = [...Object.keys(GROUPS), "examples"].map((name) =>
 );
 
 const args = Deno.args.flatMap((arg, at, all) =>
-  isPath(arg, at, all) ? narrowToEntry(arg) : arg
+  isPath(arg, at, all) ? withTests(arg).flatMap(narrowToEntry) : arg
 );
 const paths = args.filter(isPath);
 const hasFilter = Deno.args.some((arg) => arg.startsWith("--filter"));
@@ -32,6 +35,13 @@ function slowTestsIn(path: string): string[] {
   return statSync(path).isDirectory()
     ? filesLike(/\.slow\.ts$/, `${path}/`)
     : [];
+}
+
+/** Adds the folder of its tests to a path in `lib/`. The path itself has examples to run. */
+function withTests(path: string): string[] {
+  const source = relative(".", path).replaceAll(sep, "/");
+  if (!/^lib(\/|$)/.test(source)) return [path];
+  return [path, testFolderOf(source, existsSync)];
 }
 
 /** Replaces the gallery's folder with the tests of single entries. Exits if `GYRE_ENTRY` picks none. */
@@ -49,7 +59,7 @@ function narrowToEntry(path: string): readonly string[] {
 
 const { code } = await new Deno.Command(Deno.execPath(), {
   args: [
-    ...["test", "--no-check", "--parallel"],
+    ...["test", "--no-check", "--parallel", TIME_LIMIT],
     ...TEST_PERMISSIONS,
     ...paths.length > 0
       ? ["--doc", ...paths.flatMap(slowTestsIn)]
