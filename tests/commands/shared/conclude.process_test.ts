@@ -87,7 +87,7 @@ test("conclude: Ctrl-C after the first line keeps the grade and the first files"
     return true;
   });
   assertEquals([grade, steps.at(-1)], ["invalid", "end: verdict stored"]);
-  match(verdictLines(json).join("\n"), /the repeat was interrupted/);
+  match(verdictLines(json).join("\n"), /the second run was interrupted/);
 });
 
 test("conclude: a run that can't be stored keeps its story, but a search names no run", async () => {

@@ -198,7 +198,7 @@ const NEAR_MISSES: Record<string, Example> = {
   },
   "no-lines": {
     text:
-      "No lines of your code: a repeat showed no handler or sender of these messages.",
+      "No lines of your code: a second run showed no handler or sender of these messages.",
     trueWith: { results: { lines: {} } },
     falseWith: { story: { arrows: [{ senders: [PLACE] }] } },
   },

@@ -44,12 +44,16 @@ const CASES: [
   [
     100,
     ["valid", "other", "other", "valid"],
-    "a repeat in real time passed, so the failure may depend on timing",
+    "a second run in real time passed, so the failure may depend on timing",
   ],
-  [5000, ["valid", "other"], "a repeat in real time failed in another way"],
-  [60_000, ["other"], "a repeat in real time failed in another way"],
-  [100, ["unknown"], "a repeat in real time had no verdict"],
-  [100, ["valid", "same"], "Gyre could not observe this program in a repeat"],
+  [5000, ["valid", "other"], "a second run in real time failed in another way"],
+  [60_000, ["other"], "a second run in real time failed in another way"],
+  [100, ["unknown"], "a second run in real time had no verdict"],
+  [
+    100,
+    ["valid", "same"],
+    "Gyre could not observe this program in a second run",
+  ],
 ];
 
 for (const [elapsedMs, repeats, reason] of CASES) {
@@ -95,10 +99,10 @@ test("repeat: one that misses a limit again doesn't pass because Gyre has lagged
 });
 
 test("repeat: an error is reported with its first line that says something", () => {
-  assertReason(new InterruptedBuild(), "the repeat was interrupted");
+  assertReason(new InterruptedBuild(), "the second run was interrupted");
   assertReason(
     new UnbuiltProgram("it has errors", "# package\nmain.go:1: wrong\nmore"),
-    "the build for a repeat failed (main.go:1: wrong)",
+    "the build for a second run failed (main.go:1: wrong)",
   );
   assertReason(
     new Error("no space\nmore"),

@@ -74,7 +74,7 @@ for (
     match(
       stdout,
       RegExp(
-        `^Challenge 1, echo: failed[^]*\nNo lines of your code: a repeat in virtual time ${reason}`,
+        `^Challenge 1, echo: failed[^]*\nNo lines of your code: a second run in virtual time ${reason}`,
       ),
     );
     doesNotMatch(stdout + (await project.gyre("show")).stdout, /echo\.py:\d/);
@@ -120,7 +120,7 @@ Deno.test("repeat: in real time, a short run that passes is tried again", async 
     `${IN_REAL_TIME} echo.py -- passes`,
     NO_TRACER,
   );
-  match(stdout, /\nNo lines of your code: a repeat in real time passed/);
+  match(stdout, /\nNo lines of your code: a second run in real time passed/);
   match(project.read("starts"), /^x{3,5}$/);
 });
 
@@ -167,7 +167,7 @@ Deno.test("repeat: the verdict comes first, and Ctrl-C then skips only the lines
     stdout += text;
   }
   assertEquals((await child.status).code, 1);
-  match(stdout, /failed[^]*the repeat was interrupted\.\n[^]*Details: /);
+  match(stdout, /failed[^]*the second run was interrupted\.\n[^]*Details: /);
   assertEquals((await project.gyre("show")).code, 0);
 });
 
@@ -186,7 +186,7 @@ Deno.test("repeat: without the tracer, Rust gets none, as it could give no line"
   );
   match(
     stdout,
-    /\nNo lines of your code: they need a repeat in virtual time, but /,
+    /\nNo lines of your code: they need a second run in virtual time, but /,
   );
   doesNotMatch(stderr, /repeats the run/);
 });

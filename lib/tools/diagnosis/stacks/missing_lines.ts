@@ -42,7 +42,7 @@ function lackNotes(lines: SourceLines, shown: readonly Place[]): Note[] {
   const reason = lines.lack ? describeLack(lines.lack, lines) : undefined;
   if (!hasRepeatLines && !hasOtherLines) {
     const why = reason ??
-      "a repeat showed no handler or sender of these messages";
+      "a second run showed no handler or sender of these messages";
     return createNotes("no-lines", `No lines of your code: ${why}.`);
   }
   if (!reason) return [];
@@ -56,36 +56,36 @@ function lackNotes(lines: SourceLines, shown: readonly Place[]): Note[] {
 }
 
 function describeLack(lack: Lack, { isRealTime }: SourceLines): string {
-  const repeat = `a repeat in ${isRealTime ? "real" : "virtual"} time`;
+  const run = `a second run in ${isRealTime ? "real" : "virtual"} time`;
   switch (lack.kind) {
     case "language":
       return `Gyre finds them only in ${listObservableLanguages()}`;
     case "source":
       return "for that, --bin must name the source";
     case "virtual-time":
-      return `they need a repeat in virtual time, but ${lack.reason}`;
+      return `they need a second run in virtual time, but ${lack.reason}`;
     case "build":
-      return `the build for a repeat failed (${lack.reason})`;
+      return `the build for a second run failed (${lack.reason})`;
     case "error":
       return `Gyre could not repeat the run (${lack.reason})`;
     case "passed":
-      return `${repeat} passed, so the failure may depend on timing`;
+      return `${run} passed, so the failure may depend on timing`;
     case "other-failure":
-      return `${repeat} failed in another way`;
+      return `${run} failed in another way`;
     case "no-cause":
       return isRealTime
-        ? `${repeat} failed without this cause`
-        : `${repeat} failed without this cause; add --virtual-time`;
+        ? `${run} failed without this cause`
+        : `${run} failed without this cause; add --virtual-time`;
     case "tool":
       return lack.reason;
     case "no-verdict":
-      return `${repeat} had no verdict`;
+      return `${run} had no verdict`;
     case "slow":
-      return `${repeat} took too long`;
+      return `${run} took too long`;
     case "interrupted":
-      return "the repeat was interrupted";
+      return "the second run was interrupted";
     case "no-report":
-      return "Gyre could not observe this program in a repeat";
+      return "Gyre could not observe this program in a second run";
   }
 }
 

@@ -27,8 +27,8 @@ function hasTaken({ t, reply }: Message, ms: number): boolean {
 const LACKS: Readonly<Record<Exclude<Lack["kind"], "tool">, RegExp>> = {
   "language": /^Gyre finds them only in /,
   "source": /--bin must name the source$/,
-  "virtual-time": /^they need a repeat in virtual time/,
-  "build": /^the build for a repeat failed/,
+  "virtual-time": /^they need a second run in virtual time/,
+  "build": /^the build for a second run failed/,
   "error": /^Gyre could not repeat the run/,
   "passed": / time passed, /,
   "other-failure": /failed in another way$/,
@@ -48,7 +48,8 @@ function isLack(run: Run, reason: string): boolean {
   if (!lines) return false;
   const { lack } = lines;
   if (!lack) {
-    return reason === "a repeat showed no handler or sender of these messages";
+    return reason ===
+      "a second run showed no handler or sender of these messages";
   }
   return lack.kind === "tool"
     ? lack.reason === reason

@@ -157,11 +157,11 @@ const caveatOf = (lines: Partial<SourceLines>, places: SourceMark[] = []) =>
   REPEAT_LINES.caveats?.(runWith(lines), places)[0]?.text;
 
 Deno.test("repeat: each reason for missing lines has its own words", () => {
-  const repeat = "a repeat in virtual time";
+  const repeat = "a second run in virtual time";
   const reasons: [Lack, string][] = [
     [{ kind: "source" }, "for that, --bin must name the source"],
     [{ kind: "virtual-time", reason: "x" }, `they need ${repeat}, but x`],
-    [{ kind: "build", reason: "x" }, "the build for a repeat failed (x)"],
+    [{ kind: "build", reason: "x" }, "the build for a second run failed (x)"],
     [{ kind: "error", reason: "x" }, "Gyre could not repeat the run (x)"],
     [{ kind: "tool", reason: "x" }, "x"],
     [
@@ -175,15 +175,18 @@ Deno.test("repeat: each reason for missing lines has its own words", () => {
     ],
     [{ kind: "no-verdict" }, `${repeat} had no verdict`],
     [{ kind: "slow" }, `${repeat} took too long`],
-    [{ kind: "interrupted" }, "the repeat was interrupted"],
-    [{ kind: "no-report" }, "Gyre could not observe this program in a repeat"],
+    [{ kind: "interrupted" }, "the second run was interrupted"],
+    [
+      { kind: "no-report" },
+      "Gyre could not observe this program in a second run",
+    ],
   ];
   for (const [lack, reason] of reasons) {
     assertEquals(caveatOf({ lack }), `No lines of your code: ${reason}.`);
   }
   assertEquals(
     caveatOf({ lack: { kind: "no-cause" }, isRealTime: true }),
-    "No lines of your code: a repeat in real time failed without this cause.",
+    "No lines of your code: a second run in real time failed without this cause.",
   );
   match(
     caveatOf({ lack: { kind: "language" } }) ?? "",
@@ -196,7 +199,7 @@ Deno.test("repeat: the caveat depends on whether the run or the repeat has any l
   const places = placesOf({ sent: [sent()] });
   assertEquals(
     caveatOf({}),
-    "No lines of your code: a repeat showed no handler or sender of these messages.",
+    "No lines of your code: a second run showed no handler or sender of these messages.",
   );
   assertEquals([caveatOf({ lack }, places), caveatOf({}, places)], [
     "No further lines: x.",
