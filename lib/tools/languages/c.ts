@@ -23,6 +23,7 @@ const DATA_RACES: BlindSpot = {
 /** The runtime for C and C++. It accepts any ELF file. */
 export const c: Runtime = {
   name: "C and C++",
+  sources: { endings: ["c", "cc", "cpp", "h", "hpp"], isCompiled: true },
   recognizes: ({ has }) => has("\x7fELF"),
   blindSpots,
   races: {

@@ -14,6 +14,7 @@ const PLACE = /^\s+at .*?\) in (.+):line (\d+)$/;
 /** The runtime for .NET. */
 export const dotnet: Runtime = {
   name: ".NET",
+  sources: { endings: ["cs", "fs"], isCompiled: true },
   recognizes: ({ name, has }) => name === "dotnet" || has("hostfxr_main"),
   blindSpots: (search) => betweenThreads(search, "n++"),
   scripts: {

@@ -7,6 +7,7 @@ import type { Runtime } from "./runtime.ts";
 /** The runtime for Haskell. */
 export const haskell: Runtime = {
   name: "Haskell",
+  sources: { endings: ["hs"], isCompiled: true },
   recognizes: ({ has }) => has("GHC RTS") || has("libHSrts"),
   blindSpots: () => [{
     kind: "thread-races",

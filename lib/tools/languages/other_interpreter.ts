@@ -20,7 +20,7 @@ const INTERPRETERS: Readonly<Record<string, string>> = {
   rkt: "racket",
 };
 /** Matches the names of scripts in those languages. */
-export const OTHER_SCRIPT = new RegExp(
+const OTHER_SCRIPT = new RegExp(
   `\\.(${Object.keys(INTERPRETERS).join("|")})$`,
 );
 
@@ -30,6 +30,11 @@ const EXCEPTION = /^\S.*:\d+:in .* \([A-Z][\w:]*\)$/;
 /** The runtime that these languages share. */
 export const otherInterpreter: Runtime = {
   name: "another interpreter",
+  // Clojure has several interpreters, so its scripts need a line with `#!`.
+  sources: {
+    endings: [...Object.keys(INTERPRETERS), "clj"],
+    isCompiled: false,
+  },
   recognizes: ({ name }) => /^(ruby|perl|beam\.smp)[\d.]*$/.test(name),
   blindSpots: (search) => betweenThreads(search, "n += 1"),
   scripts: {

@@ -12,10 +12,12 @@ import type { Memory, MemoryReader, Report } from "./shared/observer.ts";
 import type { Place } from "./shared/place.ts";
 import type { Elf, Span } from "./shared/elf.ts";
 
-/** All that Gyre knows of one language. Only `name`, `recognizes` and `blindSpots` are required. */
+/** All that Gyre knows of one language. Only the first four members are required. */
 export interface Runtime {
   /** The language, as users name it. */
   name: string;
+  /** The language's source files. Reports quote only such files, and a watch looks at them. */
+  sources: SourceKind;
   /** Whether a file is a program in this language, or its interpreter. */
   recognizes(file: ProgramFile): boolean;
   /** Returns the kinds of bugs that a search could not have found in such a program. */
@@ -58,6 +60,14 @@ export interface Runtime {
   probe?: Probe;
   observer?: Observer;
   advice?: Advice;
+}
+
+/** The source files of a language. */
+export interface SourceKind {
+  /** The endings of their names, without the dot. They include those of modules and headers. */
+  endings: readonly string[];
+  /** Whether a build of the files runs, which may be older than they are. */
+  isCompiled: boolean;
 }
 
 /** Environment variables, by name. */

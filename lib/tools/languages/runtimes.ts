@@ -72,6 +72,13 @@ export function runtimeOf(file: ProgramFile): Runtime | undefined {
   return RUNTIMES.find((runtime) => runtime.recognizes(file));
 }
 
+/** Returns the runtime among whose source files a path belongs, by its ending. */
+export function runtimeOfSource(path: string): Runtime | undefined {
+  return RUNTIMES.find(({ sources }) =>
+    sources.endings.some((ending) => path.endsWith(`.${ending}`))
+  );
+}
+
 /** Whether a program was built with ThreadSanitizer, or with a race detector that uses it. */
 export function detectsRaces(file: ProgramFile): boolean {
   return file.has("__tsan_init") || file.has("ThreadSanitizer: ");
@@ -156,7 +163,7 @@ function listProbed(
   return joinWithAnd(languages);
 }
 
-/** Whether a name ends like a source file in one of the supported languages. */
+/** Whether a name ends like a file that Gyre can build or start. */
 export function hasSourceName(name: string): boolean {
   return [...all("compiler"), ...all("scripts")]
     .some(({ files }) => files.test(name));

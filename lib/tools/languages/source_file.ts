@@ -3,8 +3,9 @@ import { readFileSync, statSync } from "node:fs";
 import { parse } from "node:path";
 import process from "node:process";
 import { FOREIGN_SOURCE } from "./build_tools.ts";
-import { OTHER_SCRIPT } from "./other_interpreter.ts";
-import { all } from "./runtimes.ts";
+import { javascript } from "./javascript/javascript.ts";
+import { python } from "./python/python.ts";
+import { all, runtimeOfSource } from "./runtimes.ts";
 
 /** The text of a larger file is not read. */
 const MAX_BYTES = 1_000_000;
@@ -78,7 +79,8 @@ function examineScript(
   text: string,
 ): Pick<SourceFile, "imports" | "ignoresInput"> {
   const imports = importedWords(text);
-  const isPythonOrJavaScript = !OTHER_SCRIPT.test(path);
+  const runtime = runtimeOfSource(path);
+  const isPythonOrJavaScript = runtime === python || runtime === javascript;
   const readsInput = INPUT.test(text) ||
     [...imports].some((word) => NODE_LIBRARY.test(word));
   return { imports, ignoresInput: isPythonOrJavaScript && !readsInput };

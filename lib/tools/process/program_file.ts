@@ -3,15 +3,13 @@ import { existsSync, type Stats, statSync } from "node:fs";
 import { basename } from "node:path";
 import { errorMessage } from "../../util/describe_error.ts";
 import { quoted } from "../../util/shell.ts";
-import { wasmExample } from "../languages/runtimes.ts";
+import { runtimeOfSource, wasmExample } from "../languages/runtimes.ts";
 import { readFileStart } from "../languages/shared/folders.ts";
 import { isWindows } from "../system/system.ts";
 import { problemWithFormat } from "./executable_format.ts";
 import { findProgram, hasProgramName } from "./find_program.ts";
 
-/** Matches the name of a script that is not for the shell. */
-const NON_SHELL_FILE = /\.(py|rb|[mc]?js|ts|pl|php|lua|exs|clj)$/;
-/** Matches the first line of such a script. */
+/** Matches the first line of a script that is not for the shell. */
 const NON_SHELL_LINE = /^(import|from|require|const|use)\b/;
 
 /**
@@ -110,8 +108,9 @@ export function problemWithName(path: string): string | undefined {
  * it to the shell anyway.
  */
 function problemWithoutShebang(path: string, line: string): string | undefined {
-  const isOtherLanguage = NON_SHELL_FILE.test(path) ||
-    NON_SHELL_LINE.test(line);
+  // Compiled source may start with a line for the shell, such as `//usr/bin/env go run`.
+  const isInterpreted = runtimeOfSource(path)?.sources.isCompiled === false;
+  const isOtherLanguage = isInterpreted || NON_SHELL_LINE.test(line);
   if (!isText(line) || !isOtherLanguage) return undefined;
   return `${path} has no interpreter: start it with the line #!/usr/bin/env, followed by the name of that`;
 }

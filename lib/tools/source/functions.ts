@@ -1,5 +1,5 @@
 /** Finds the functions of a source file by their first lines and their indentation. */
-import { RUNTIMES } from "../languages/runtimes.ts";
+import { runtimeOfSource } from "../languages/runtimes.ts";
 import { Outline } from "./outline.ts";
 import { linesOf, type Span } from "./span.ts";
 
@@ -145,8 +145,6 @@ function dropClosures(candidates: readonly Definition[]): Definition[] {
 
 /** Returns the pattern for the first line of a function in a file's language. */
 function functionStartIn(file: string): RegExp {
-  const runtime = RUNTIMES.find(({ compiler, scripts }) =>
-    (compiler ?? scripts)?.files.test(file)
-  );
+  const runtime = runtimeOfSource(file);
   return runtime?.observer?.functionStart ?? DEFAULT_FUNCTION_START;
 }

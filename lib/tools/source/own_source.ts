@@ -9,7 +9,7 @@ import { errorCode } from "../../util/describe_error.ts";
 import { shorten } from "../../util/shorten.ts";
 import type { RunProgram } from "../diagnosis/story/story.ts";
 import { shortName } from "../diagnosis/words/place_words.ts";
-import { all } from "../languages/runtimes.ts";
+import { runtimeOfSource } from "../languages/runtimes.ts";
 import {
   ancestorsOf,
   changedMs,
@@ -32,9 +32,6 @@ import {
 
 /** A longer line is cut, in characters. */
 const MAX_LINE = 240;
-const SOURCE_FILE = /\.(go|rs|py|[cm]?[jt]sx?|java|rb|c|cc|cpp|h|hpp)$/;
-/** The compiled languages that Gyre doesn't build. */
-const BUILT_BY_USER = /\.(java|c|cc|cpp|h|hpp)$/;
 /**
  * Matches control characters other than the tab, and the characters that would
  * reorder the text.
@@ -105,9 +102,9 @@ function readLines(path: string): string[] {
 
 /** Whether a path is a source file in the project of the tested program. */
 function isOwnSource(path: string, { named, bin }: RunProgram): boolean {
-  if (!SOURCE_FILE.test(path) || !isOwnFile(path)) return false;
+  if (!runtimeOfSource(path) || !isOwnFile(path)) return false;
   // `--bin` may name an interpreter, and an argument its script.
-  const scripts = named?.args.filter((arg) => SOURCE_FILE.test(arg)) ?? [];
+  const scripts = named?.args.filter((arg) => runtimeOfSource(arg)) ?? [];
   const entryPoints = [named?.bin ?? bin, ...scripts];
   return entryPoints.some((entryPoint) => isInProject(path, entryPoint));
 }
@@ -149,9 +146,7 @@ function findBuildTime(
   { bin, named, staleBuild }: RunProgram,
 ): number | "current" | "unknown" {
   if (staleBuild) return changedMs(staleBuild.file);
-  const isCompiled = BUILT_BY_USER.test(path) ||
-    all("compiler").some(({ files }) => files.test(path));
-  if (!isCompiled) return "current";
+  if (!runtimeOfSource(path)?.sources.isCompiled) return "current";
   const isBuiltByGyre = named && sourceAt(named.bin) !== undefined;
   if (isBuiltByGyre) return "current";
   const executable = named && isFile(named.bin) ? named.bin : bin;

@@ -3,7 +3,7 @@ import { readdirSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { FOREIGN_SOURCE } from "../../../tools/languages/build_tools.ts";
-import { all } from "../../../tools/languages/runtimes.ts";
+import { all, runtimeOfSource } from "../../../tools/languages/runtimes.ts";
 import {
   ancestorsOf,
   hasAny,
@@ -29,26 +29,29 @@ const SKIPPED = new RegExp(
   `^(${HIDDEN.source}|${INSTALLED.source}|${BUILD_FOLDER.source}|${GYRE_RUN.source})$`,
 );
 /**
- * Matches headers, shell scripts and `go.sum`. A change in `go.sum` can fix a build.
+ * Matches shell scripts and `go.sum`. A change in `go.sum` can fix a build.
  * Other lock files are not watched, because a build may write them.
  */
-const OTHER_SOURCE = /\.(h|hpp|sh)$|^go\.sum$/;
+const OTHER_SOURCE = /\.sh$|^go\.sum$/;
 /** The output of a build, although Gyre starts such files like scripts. */
 const BUILD_OUTPUT = /\.(jar|dll)$/;
 
 const MANIFESTS = [...all("compiler"), ...all("projects")]
   .flatMap(({ manifests }) => manifests);
 const SOURCE_PATTERNS = [
-  ...[...all("compiler"), ...all("scripts")].map(({ files }) => files),
+  ...all("scripts").map(({ files }) => files),
   FOREIGN_SOURCE, // the languages that Gyre doesn't build
   OTHER_SOURCE,
 ];
 
 /** Returns the arguments that name source files. Other files are not watched, because the node may write to them. */
 export function programsAmong(args: readonly string[]): string[] {
-  return args.filter((arg) =>
-    SOURCE_PATTERNS.some((files) => files.test(arg)) && isFile(arg)
-  );
+  return args.filter((arg) => hasWatchedEnding(arg) && isFile(arg));
+}
+
+function hasWatchedEnding(path: string): boolean {
+  return runtimeOfSource(path) !== undefined ||
+    SOURCE_PATTERNS.some((files) => files.test(path));
 }
 
 /** Lists the source files below some folders, and behind their links to other folders. */
@@ -102,7 +105,7 @@ function isSource(path: string): boolean {
   const name = basename(path);
   if (name.startsWith(".") || BUILD_OUTPUT.test(name)) return false;
   return name === FILE_NAME || MANIFESTS.includes(name) ||
-    SOURCE_PATTERNS.some((files) => files.test(name));
+    hasWatchedEnding(name);
 }
 
 /**

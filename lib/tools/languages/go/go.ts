@@ -15,6 +15,7 @@ import { canPollInput } from "./stdin.ts";
 /** The runtime for Go. */
 export const go: Runtime = {
   name: "Go",
+  sources: { endings: ["go"], isCompiled: true },
   recognizes: ({ has }) => has("\xff Go buildinf:") || has("go:buildid"),
   blindSpots,
   compiler,

@@ -42,6 +42,11 @@ const DENO_DOWNLOADS = ["remote", "npm"];
 /** The runtime for JavaScript and TypeScript. */
 export const javascript: Runtime = {
   name: "JavaScript",
+  sources: {
+    endings: ["js", "jsx", "ts", "tsx"]
+      .flatMap((ending) => [ending, `c${ending}`, `m${ending}`]),
+    isCompiled: false,
+  },
   // The name "node" proves nothing, as users give it to programs in any
   // language. So look for a text that Node.js and Deno contain. Checking for
   // "deno" first saves reading 100 MB.

@@ -47,6 +47,7 @@ const COLLECT_EARLY = "-Xms16m -Xmn4m";
 /** The runtime for the JVM. */
 export const jvm: Runtime = {
   name: JAVA,
+  sources: { endings: ["java", "kt", "scala", "groovy"], isCompiled: true },
   recognizes: ({ name }) => name === "java",
   blindSpots: (search) => betweenThreads(search, "n++"),
   scripts: {

@@ -73,6 +73,7 @@ const GAP_SPOTS: Readonly<Record<PauseGap, BlindSpot>> = {
 /** The runtime for CPython and PyPy. */
 export const python: Runtime = {
   name: "Python",
+  sources: { endings: ["py"], isCompiled: false },
   recognizes: ({ name }) => /^(python|pypy)[\d.]*t?$/i.test(name),
   blindSpots,
   scripts: {

@@ -60,6 +60,7 @@ const ATOMIC_RACES: BlindSpot = {
 /** The runtime for Rust. */
 export const rust: Runtime = {
   name: "Rust",
+  sources: { endings: ["rs"], isCompiled: true },
   recognizes: ({ has }) => has("/rustc/") || has("RUST_BACKTRACE"),
   // Safe Rust has no data races.
   blindSpots: (search) =>
