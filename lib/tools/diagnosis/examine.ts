@@ -22,7 +22,7 @@ import type { Summary } from "./analysis/summary.ts";
 import { type Grading, summarizeTest } from "./analysis/summarize.ts";
 import { assignBlame } from "./blame.ts";
 import { buildCase, type Case, isProven } from "./case.ts";
-import { listCautions, mistakeHints, replicationNotes } from "./hints.ts";
+import { mistakeHints, replicationNotes, riskHints } from "./hints.ts";
 import { markFailure, slowestMarks } from "./marks.ts";
 import { failureNotes, raftHints } from "./notes.ts";
 import { hasLeaders } from "./replication.ts";
@@ -171,7 +171,7 @@ function writeNotes(run: Case, { result, options }: EndedRun): RunNotes {
   const notes = [
     ...mistakes,
     ...raftHints(result),
-    ...listCautions(result),
+    ...riskHints(result),
     ...replicationNotes(result),
   ];
   const hints = notes.map(({ text, rows = [] }) => [text, ...rows].join("\n"));

@@ -1,6 +1,6 @@
 /**
  * Writes the hints of a valid test. A hint points out a bug or a risk that
- * Maelstrom overlooks.
+ * Maelstrom overlooks. docs/development/adding-a-hint.md has the steps for a new one.
  */
 import { formatSeconds, formatValue } from "../../testing/explain/phrases.ts";
 import { groupBy } from "../../util/group_by.ts";
@@ -38,17 +38,17 @@ export function mistakeHints({ result, causes }: Case): Note[] {
 }
 
 /**
- * Returns the hints that are only warnings. They don't prove a mistake, so they
+ * Returns the hints that warn of a risk. They don't prove a mistake, so they
  * don't fail a test even with `--strict`. A stuck node does fail a strict test,
  * but the summary decides that separately.
  */
-export function listCautions(result: TestResult): Note[] {
+export function riskHints(result: TestResult): Note[] {
   return [
     ...mistakeNotes(result).flatMap(({ kind, text }) => hint(kind, [text])),
     ...hint("exit", exitHints(result.samples ?? [])),
     ...hint("held-back", heldBackHint(result)),
     ...hint("slowed-loop", slowedLoopHint(result)),
-    ...STACK_RULES.flatMap((rule) => rule.cautions?.(result) ?? []),
+    ...STACK_RULES.flatMap((rule) => rule.risks?.(result) ?? []),
   ];
 }
 

@@ -24,7 +24,7 @@ import {
   NO_REQUESTS,
   type ReplyPace,
 } from "../diagnosis/analysis/slow_replies.ts";
-import { checkHints, listCautions } from "../diagnosis/hints.ts";
+import { checkHints, riskHints } from "../diagnosis/hints.ts";
 import { raftHints } from "../diagnosis/notes.ts";
 import type { Note } from "../diagnosis/words/note.ts";
 import type { Coverage } from "../languages/runtime.ts";
@@ -312,7 +312,7 @@ export class Seeds {
     }
     const mistakes = checkHints(result, ". That fails only with --strict");
     this.hasMistake ||= mistakes.length > 0;
-    for (const note of [...mistakes, ...listCautions(result)]) {
+    for (const note of [...mistakes, ...riskHints(result)]) {
       keepLowest(this.hints, note.check ?? note.kind, { ...note, seed });
     }
     // One mistake may break several rules of Raft, so they share one hint.

@@ -52,7 +52,7 @@ export const CRASH: StackRule = {
 export const UNCAUGHT_ERROR: StackRule = {
   // If a thread has died, the headline already says so.
   notes: ({ result }) => findDeadThread(result) ? [] : threadErrorNotes(result),
-  cautions({ threadError: error }) {
+  risks({ threadError: error }) {
     if (!error) return [];
     const fix = findKnownFix(error.text);
     const rows = fix ? [`Fix: ${fix}.`] : [];

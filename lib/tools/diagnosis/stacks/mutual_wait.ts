@@ -24,7 +24,7 @@ const SILENT_MS = 4000;
  */
 export const MUTUAL_WAIT: StackRule = {
   notes: ({ result }) => mutualWaitNotes(result, "Seen"),
-  cautions: (result) => mutualWaitNotes(result, "Hint"),
+  risks: (result) => mutualWaitNotes(result, "Hint"),
 };
 
 /**

@@ -41,8 +41,8 @@ export interface StackRule {
   notes?(run: Case): Note[];
   /** Returns the hints on a valid run that fail it with `--strict`. */
   mistakes?(result: TestResult): Note[];
-  /** Returns the hints on a valid run that are only warnings. */
-  cautions?(result: TestResult): Note[];
+  /** Returns the hints on a valid run that only warn of a risk. */
+  risks?(result: TestResult): Note[];
   /** Returns the events to add to a timeline that shows `messages`. */
   periods?(result: TestResult, messages: readonly TracedMessage[]): Period[];
   /** Returns the source lines to mark, by importance. */

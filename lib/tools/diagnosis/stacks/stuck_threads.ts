@@ -27,7 +27,7 @@ export const STUCK_THREADS: StackRule = {
       stacks.node !== result.looping;
     return [{ kind: "stacks", text: "", evidence, isOptional }];
   },
-  cautions(result) {
+  risks(result) {
     const hang = hangLines(result);
     return hint("stuck", hang.length > 0 ? hang : blockedLines(result));
   },
