@@ -43,20 +43,12 @@ const RETURN_OR_ABORT = /^(return\b.*\berr\)?$|log\.(Fatal|Panic)|panic\(err)/;
 /**
  * Returns the lines of a span without its signature, comments, brackets,
  * logging and the passing on of errors.
- *
- * @param blamed The line that is blamed for the failure. The error check right
- * after it stays essential.
  */
-export function essentialLines(
-  functions: Functions,
-  span: Span,
-  blamed?: number,
-): number[] {
+export function essentialLines(functions: Functions, span: Span): number[] {
   const { outline } = functions;
   const opensRoutineBlock = memoized((opener: number) => {
-    const followsBlamed = opener - 1 === blamed;
     const checksError = ANY_ERROR_CHECK.test(outline.text(opener));
-    return !followsBlamed && checksError && onlyExitsWithError(outline, opener);
+    return checksError && onlyExitsWithError(outline, opener);
   });
   const isRoutineCheck = (line: number) =>
     PLAIN_ERROR_CHECK.test(outline.text(line)) && opensRoutineBlock(line);
