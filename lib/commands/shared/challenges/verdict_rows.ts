@@ -4,10 +4,7 @@
  */
 import { shadeOf } from "../../../tools/diagnosis/analysis/ending.ts";
 import { withWarning } from "../../../tools/diagnosis/words/ending_words.ts";
-import {
-  atVerbosity,
-  statementLines,
-} from "../../../tools/diagnosis/words/note.ts";
+import { layOutOpening } from "../../../tools/report/story/opening.ts";
 import {
   secondVerdict,
   storyLines,
@@ -29,13 +26,13 @@ export function openingRows(
   label: string | undefined,
   style: Style,
 ): string[] {
-  const [headline, ...statements] = result.lines;
-  if (headline === undefined) return [];
-  const verdict = withWarning(statementLines([headline]).join(), result.ending);
+  const { lines, ending } = result;
+  const [verdict, ...evidence] = layOutOpening(lines, ending, style.isVerbose);
+  if (verdict === undefined) return [];
   return [
     ...searchOf(result)?.preface ?? [],
     ...verdictRows(label ? `${label}: ${verdict}` : verdict, result, style),
-    ...statementLines(atVerbosity(statements, style.isVerbose)),
+    ...evidence,
   ];
 }
 

@@ -4,9 +4,15 @@
  * test it is the whole verdict.
  */
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
+import type { Ending } from "../../diagnosis/analysis/ending.ts";
 import type { Figures } from "../../diagnosis/analysis/figures.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
-import type { Statement } from "../../diagnosis/words/note.ts";
+import { withWarning } from "../../diagnosis/words/ending_words.ts";
+import {
+  atVerbosity,
+  type Statement,
+  statementLines,
+} from "../../diagnosis/words/note.ts";
 import {
   challengeLines,
   describeCost,
@@ -30,6 +36,23 @@ export function listOpeningLines(run: Diagnosed): Statement[] {
   if (isSearch || run.verdict !== "valid") return [`${line}.`, ...opening];
   const lines = run.passed ? describePass(run) : describeValidFailure(run);
   return [...lines, ...challengeLines(run)];
+}
+
+/**
+ * Turns the statements of an opening into lines. The first line is the verdict,
+ * with the ending's warning.
+ *
+ * @param sameErrorAs The row of a table that already has the node's error.
+ */
+export function layOutOpening(
+  statements: readonly Statement[],
+  ending: Ending,
+  isVerbose: boolean,
+  sameErrorAs?: string,
+): string[] {
+  const shown = atVerbosity(statements, isVerbose);
+  const [verdict, ...rest] = statementLines(shown, sameErrorAs);
+  return verdict === undefined ? [] : [withWarning(verdict, ending), ...rest];
 }
 
 function describePass(run: Diagnosed): Statement[] {

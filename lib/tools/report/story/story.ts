@@ -5,20 +5,15 @@
  */
 import { endingOf } from "../../diagnosis/analysis/ending.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
-import { withWarning } from "../../diagnosis/words/ending_words.ts";
-import { atVerbosity, statementLines } from "../../diagnosis/words/note.ts";
 import { readSources } from "../../source/own_source.ts";
 import { layOutStory } from "./layout.ts";
-import { listOpeningLines } from "./opening.ts";
+import { layOutOpening, listOpeningLines } from "./opening.ts";
 import type { Style } from "./style.ts";
 
 /** Returns a run's whole verdict: its opening and its story. */
 export function verdictText(run: Diagnosed, style: Style): string[] {
-  const opening = atVerbosity(listOpeningLines(run), style.isVerbose);
-  const [first = "", ...rest] = statementLines(opening);
   return [
-    withWarning(first, endingOf(run)),
-    ...rest,
+    ...layOutOpening(listOpeningLines(run), endingOf(run), style.isVerbose),
     ...storyLines(run, style),
     ...secondVerdict(run),
   ];

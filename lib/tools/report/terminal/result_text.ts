@@ -2,9 +2,7 @@
 import { endingOf } from "../../diagnosis/analysis/ending.ts";
 import { findReservation } from "../../diagnosis/analysis/reservations.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
-import { withWarning } from "../../diagnosis/words/ending_words.ts";
-import { atVerbosity, statementLines } from "../../diagnosis/words/note.ts";
-import { listOpeningLines } from "../story/opening.ts";
+import { layOutOpening, listOpeningLines } from "../story/opening.ts";
 import { secondVerdict, storyLines } from "../story/story.ts";
 import { BRIEF } from "../story/style.ts";
 import {
@@ -48,9 +46,9 @@ export function resultText(
 ): string[] {
   const shown = verdictOf(result);
   const isVerbose = shown.kind === "run" && shown.isVerbose;
-  const opening = atVerbosity(shown.lines, isVerbose);
-  const [verdict, ...rest] = statementLines(opening, sameErrorAs);
-  if (verdict === undefined) return [];
+  const { lines, ending } = shown;
+  const opening = layOutOpening(lines, ending, isVerbose, sameErrorAs);
+  if (opening.length === 0) return [];
   const story = shown.kind === "run"
     ? [
       ...storyLines(shown.json, { ...BRIEF, isVerbose, sameErrorAs }),
@@ -58,7 +56,7 @@ export function resultText(
     ]
     : [];
   const preface = searchOf(shown)?.preface ?? [];
-  return [...preface, withWarning(verdict, shown.ending), ...rest, ...story];
+  return [...preface, ...opening, ...story];
 }
 
 /** Says what has failed, without naming the test. */
