@@ -3,10 +3,7 @@ import { match } from "node:assert";
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../../lib/testing/checkers/history.ts";
 import { buildCase } from "../../../lib/tools/diagnosis/case.ts";
-import {
-  listCautions,
-  mistakeHints,
-} from "../../../lib/tools/diagnosis/hints.ts";
+import { mistakeHints, riskHints } from "../../../lib/tools/diagnosis/hints.ts";
 import { waitingMarks } from "../../../lib/tools/diagnosis/waiting_marks.ts";
 import { HOW_TO_PASS_ARGUMENTS } from "../../../lib/tools/diagnosis/notes.ts";
 import type { Note } from "../../../lib/tools/diagnosis/words/note.ts";
@@ -85,11 +82,11 @@ Deno.test("hints: a final read without success names its nodes", () => {
   );
 });
 
-Deno.test("hints: a message before init is a caution, and no mistake", () => {
+Deno.test("hints: a message before init is a risk, and no mistake", () => {
   const heldBack = { src: "n0", dest: "n1", body: { type: "hi" } };
   const result = resultOf(nothing, { heldBack });
   match(
-    textsOf("held-back", listCautions(result)).join(),
+    textsOf("held-back", riskHints(result)).join(),
     /^n0 sent "hi" to n1 before n1 had answered "init"/,
   );
   assertEquals(mistakeHints(buildCase(result)), []);

@@ -102,7 +102,7 @@ Deno.test("functions: a registration may have a longer name, type arguments and 
 });
 
 /** Returns the essential lines of a function in Go. */
-function essential(body: string[], blamed?: number): string[] {
+function essential(body: string[]): string[] {
   const lines = [
     "func f(",
     "\ta int,",
@@ -111,7 +111,7 @@ function essential(body: string[], blamed?: number): string[] {
     "}",
   ];
   const span = { from: 1, to: lines.length };
-  return essentialLines(new Functions("a.go", lines), span, blamed)
+  return essentialLines(new Functions("a.go", lines), span)
     .map((line) => lines[line - 1]!.trim());
 }
 
@@ -143,13 +143,12 @@ Deno.test("routine: logging, declarations and the parsing of a request are not e
   assertEquals(essential([...routine, ...computing]), computing);
 });
 
-Deno.test("routine: an error that is only passed on is not essential, unless its call is blamed", () => {
+Deno.test("routine: an error that is only passed on is not essential", () => {
   const check = (
     ...body: string[]
   ) => ["err := call()", "if err != nil {", ...body, "}"];
   const passing = check("\tlog.Print(err)", "\treturn nil, err");
   assertEquals(essential(passing), ["err := call()"]);
-  assertEquals(essential(passing, 4).length, 3);
   assertEquals(essential(check("\treturn nil")).length, 3);
   assertEquals(essential(check("\treturn err", "\treturn err")).length, 4);
   assertEquals(

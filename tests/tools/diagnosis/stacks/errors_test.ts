@@ -22,10 +22,10 @@ const INTRO = "a thread or task of n0 had an uncaught error or a panic";
 const withError = (changes = {}) =>
   resultOf(undefined, { threadError: ERROR, ...changes });
 
-Deno.test("errors: in a valid run, an uncaught one is a caution with its time", () => {
+Deno.test("errors: in a valid run, an uncaught one is a risk with its time", () => {
   const intro = `${INTRO} at 0.00 s`;
-  assertEquals(UNCAUGHT_ERROR.cautions!(resultOf()), []);
-  assertEquals(UNCAUGHT_ERROR.cautions!(withError()), [
+  assertEquals(UNCAUGHT_ERROR.risks!(resultOf()), []);
+  assertEquals(UNCAUGHT_ERROR.risks!(withError()), [
     {
       label: "Hint",
       kind: "thread-error",

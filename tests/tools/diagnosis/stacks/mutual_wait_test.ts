@@ -28,7 +28,7 @@ Deno.test("mutual wait: nodes that handle one message at a time wait for each ot
   match(text, WAIT);
   // If later messages were not kept, the nodes may have gone on.
   result.messageCount++;
-  assertEquals(MUTUAL_WAIT.cautions!(result), []);
+  assertEquals(MUTUAL_WAIT.risks!(result), []);
 });
 
 Deno.test("mutual wait: stuck nodes whose messages never needed a reply don't wait", async () => {
@@ -57,7 +57,7 @@ Deno.test("mutual wait: it is an observation in a failed run, and a hint in a va
   });
   const notes = [
     ...MUTUAL_WAIT.notes!(examined(result)),
-    ...MUTUAL_WAIT.cautions!(result),
+    ...MUTUAL_WAIT.risks!(result),
   ];
   assertEquals(notes.map(({ label }) => label), ["Seen", "Hint"]);
 });

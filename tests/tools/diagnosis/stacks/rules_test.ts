@@ -400,7 +400,7 @@ Deno.test("hang: a final request without a reply shows the node's blocked thread
     { stacks: [lockedStacks("n1"), lockedStacks("n0")] },
   );
   assertEquals(
-    STUCK_THREADS.cautions?.(result).map(({ text, rows }) => [text, rows]),
+    STUCK_THREADS.risks?.(result).map(({ text, rows }) => [text, rows]),
     [[
       "n0 may be stuck, as it left a request unanswered. One thread of n0 waits for a lock:",
       ["main.go:7  f  Lock"],

@@ -1,6 +1,6 @@
 /** The steps of a whole run, with the keys by which they are folded, and the limits of a pass. */
 import { assertEquals } from "@std/assert";
-import { listCautions } from "../../../../lib/tools/diagnosis/hints.ts";
+import { riskHints } from "../../../../lib/tools/diagnosis/hints.ts";
 import {
   eventSteps,
   logSteps,
@@ -207,14 +207,14 @@ Deno.test("unchecked: a search names other seeds, and its own blind spots", () =
   assertEquals(listUnchecked(search), ["other seeds (use --seeds)", "a"]);
 });
 
-Deno.test("hints: a loop that Gyre has slowed down is a caution", () => {
+Deno.test("hints: a loop that Gyre has slowed down is a risk", () => {
   const slowedLoop = {
     node: "n0",
     type: "cas",
     store: "lin-kv",
     tries: 50,
   } as never;
-  assertEquals(listCautions(resultOf(undefined, { slowedLoop })), [{
+  assertEquals(riskHints(resultOf(undefined, { slowedLoop })), [{
     label: "Hint",
     kind: "slowed-loop",
     text:
