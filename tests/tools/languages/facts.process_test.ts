@@ -44,13 +44,12 @@ Deno.test("a runtime leaves out what it lacks, so none of its names, lists and t
 });
 
 Deno.test("each kind of script has its interpreter, and Windows prefers the Python of a virtual environment", () => {
-  assertEquals(all("scripts").map(({ interpreter }) => interpreter.join(" ")), [
-    "python3",
-    "java -jar",
-    "ruby",
-    "node",
-    "dotnet",
-  ]);
+  const commandFor = (name: string) =>
+    all("scripts").find(({ files }) => files.test(name))?.interpreter.join(" ");
+  assertEquals(
+    ["a.py", "a.jar", "a.rb", "a.js", "a.dll"].map(commandFor),
+    ["python3", "java -jar", "ruby", "node", "dotnet"],
+  );
   assertEquals(python.scripts!.aliases, ["python", "py", "python3"]);
   const interpreterOf = (extension: string) =>
     otherInterpreter.scripts!.launch!({
@@ -66,7 +65,8 @@ Deno.test("each kind of script has its interpreter, and Windows prefers the Pyth
 });
 
 Deno.test("each runtime that prints its stacks has a signal for that, and a word for its threads", () => {
-  assertEquals(all("stacks").map(({ signal, unit }) => [signal, unit]), [
+  const formats = [python, jvm, go].map(({ stacks }) => stacks!);
+  assertEquals(formats.map(({ signal, unit }) => [signal, unit]), [
     ["SIGABRT", "thread"],
     ["SIGQUIT", "thread"],
     ["SIGQUIT", "goroutine"],

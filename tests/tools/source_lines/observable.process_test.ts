@@ -2,6 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { join } from "node:path";
 import { go } from "../../../lib/tools/languages/go/go.ts";
+import { RUNTIMES } from "../../../lib/tools/languages/runtimes.ts";
 import {
   isHandlerName,
   mentionsType,
@@ -40,7 +41,9 @@ posixTest(
     const languagesOf = (name: string, source?: FailedRun["source"]) =>
       listObservableRuntimes(join(folder, name), source).map(({ name }) => name)
         .join();
-    const all = "Python,JavaScript,Go,Rust";
+    const all = RUNTIMES.filter(({ observer }) => observer).map(({ name }) =>
+      name
+    ).join();
     assertEquals(Object.keys(PROGRAMS).map((name) => languagesOf(name)), [
       "Python",
       "Rust",

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { assertEquals } from "@std/assert";
 import type { Runtime } from "../../../lib/tools/languages/runtime.ts";
+import { all } from "../../../lib/tools/languages/runtimes.ts";
 import type {
   Machine,
   ProcessOptions,
@@ -178,7 +179,7 @@ test("observers: a script's extension names its language, and a shell script may
     );
   };
   assertEquals(names("node.py", "#!/usr/bin/env python3\n"), ["Python"]);
-  assertEquals(names("start", "#!/bin/sh\n").length, 4);
-  assertEquals(names("bash", "").length, 4);
+  assertEquals(names("start", "#!/bin/sh\n").length, all("observer").length);
+  assertEquals(names("bash", "").length, all("observer").length);
   assertEquals(names("data", ""), []);
 });
