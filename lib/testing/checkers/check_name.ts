@@ -5,29 +5,38 @@
  */
 import type { Anomaly } from "./consistency.ts";
 
+/** The names of the checks of the workload `kafka`. */
+export const LOG_CHECK_NAMES = [
+  "shape",
+  "unrequested",
+  "offsets",
+  "duplicates",
+  "unsent",
+  "order",
+  "skipped",
+  "lost",
+  "committed",
+  "refused-commit",
+  "unseen",
+] as const;
+
+/** The names of the checks of transactions, besides those of anomalies. */
+export const OTHER_TRANSACTION_CHECK_NAMES = [
+  "shape",
+  "duplicates",
+  "unwritten",
+  "own-writes",
+  "monotonic",
+  "agreement",
+] as const;
+
 /** The name of a check of the workload `kafka`. */
-export type LogCheckName =
-  | "shape"
-  | "unrequested"
-  | "offsets"
-  | "duplicates"
-  | "unsent"
-  | "order"
-  | "skipped"
-  | "lost"
-  | "committed"
-  | "refused-commit"
-  | "unseen";
+export type LogCheckName = typeof LOG_CHECK_NAMES[number];
 
 /** The name of a check of transactions. */
 export type TransactionCheckName =
   | Anomaly
-  | "shape"
-  | "duplicates"
-  | "unwritten"
-  | "own-writes"
-  | "monotonic"
-  | "agreement";
+  | typeof OTHER_TRANSACTION_CHECK_NAMES[number];
 
 /** The name of a built-in check. */
 export type CheckName =

@@ -1,4 +1,6 @@
 /** Finds the causes of failed checks in the history and the trace of a run. */
+import { findCheckedKind } from "../checkers/checked_kind.ts";
+import type { DataKind } from "../checkers/data_kind.ts";
 import type { Facts } from "../checkers/facts.ts";
 import type { HistoryEntry } from "../checkers/history.ts";
 import type { TraceEvent } from "../trace/event.ts";
@@ -27,6 +29,11 @@ export interface ExplainedRun {
    * @default {false}
    */
   isTruncated?: boolean;
+  /**
+   * The workload's `dataKind`. By default, it is the kind of the built-in
+   * checker that made the findings, if any.
+   */
+  dataKind?: DataKind | undefined;
 }
 
 /**
@@ -75,9 +82,11 @@ export function explain(run: ExplainedRun): Cause[] {
 /** Like {@linkcode explain}, but with any table of rules. */
 export function explainWith<C extends AnyCause>(
   rules: Readonly<Record<C["kind"], Rule<C>>>,
-  { findings, history, trace, isTruncated }: ExplainedRun,
+  run: ExplainedRun,
 ): C[] {
-  const table = new MessageTable(trace, { history });
+  const { findings, history, trace, isTruncated } = run;
+  const dataKind = run.dataKind ?? findCheckedKind(findings, history);
+  const table = new MessageTable(trace, { history, dataKind });
   const subject = createSubject(table, findings, { isTruncated });
   const causes = findCauses<C>(rules, subject);
   causes.sort((a, b) => a.atMs - b.atMs);

@@ -5,6 +5,7 @@
 import type { Body } from "../../core/rpc/message.ts";
 import type { SendBody } from "../../core/node/node.ts";
 import type { ReplySchemas } from "./reply_schema.ts";
+import type { DataKind } from "../checkers/data_kind.ts";
 import type { Finding, HistoryEntry, Operation } from "../checkers/history.ts";
 import type { Random } from "../../util/random.ts";
 import type { Topology } from "./topology.ts";
@@ -162,6 +163,13 @@ export interface Workload {
    * @param history All operations, in the order in which they were invoked.
    */
   checkStored?(history: readonly HistoryEntry[]): Finding[];
+  /**
+   * The kind of data, which selects the explanations of a failure. Set it only
+   * if the operations are those of a built-in workload. If it is absent, a
+   * built-in checker such as `checkSet` implies its own kind. Any other workload
+   * gets only the explanations that hold for all data.
+   */
+  dataKind?: DataKind;
 }
 
 /**

@@ -68,6 +68,7 @@ export function isolateWorkload(workload: Workload): Workload {
     replies: copyData(workload.replies),
     keepsClients: workload.keepsClients,
     repeatsFinal: workload.repeatsFinal,
+    dataKind: workload.dataKind,
   };
   return members as Workload; // a member that is `undefined` counts as absent
 }

@@ -43,6 +43,7 @@ export type { InvalidMessageError } from "../../core/rpc/message.ts";
 export type { RpcError, RpcErrorOptions } from "../../util/errors.ts";
 export { checkCounter } from "../checkers/counter.ts";
 export { checkEcho, type EchoOptions } from "../checkers/echo.ts";
+export type { DataKind } from "../checkers/data_kind.ts";
 export type { ReadOptions } from "../checkers/reads.ts";
 export { checkSet } from "../checkers/set.ts";
 export { checkSucceeded } from "../checkers/succeeded.ts";

@@ -1,11 +1,12 @@
 /** Finds a broken rule of Raft for a hint, at almost no cost for other nodes. */
+import type { DataKind } from "../../testing/checkers/data_kind.ts";
 import type { RaftCause } from "../../testing/explain/detectors/cause.ts";
 import {
   findBrokenRule,
   mayUseRaft,
 } from "../../testing/explain/detectors/raft/find_broken_rule.ts";
+import type { RunFacts } from "../../testing/explain/messages/links.ts";
 import { MessageTable } from "../../testing/explain/messages/table.ts";
-import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 
@@ -19,10 +20,10 @@ const OWN_RAFT = /"from":"[^"/]+\//;
  * have no Raft of their own.
  */
 function looksLikeRaft(
-  history: readonly HistoryEntry[],
+  dataKind: DataKind | undefined,
   findLine: (pattern: RegExp) => string | undefined,
 ): boolean {
-  const append = mayUseRaft(history) ? findLine(PREVIOUS) : undefined;
+  const append = mayUseRaft(dataKind) ? findLine(PREVIOUS) : undefined;
   return append !== undefined && !OWN_RAFT.test(append);
 }
 
@@ -30,21 +31,21 @@ function looksLikeRaft(
 export function findBrokenRuleInTest(
   result: TestResult,
 ): RaftCause | undefined {
-  const { brokenRule, history, messages } = result;
+  const { brokenRule, dataKind, messages } = result;
   if (brokenRule) return brokenRule;
   const findLine = (pattern: RegExp) =>
     messages.find(({ line }) => pattern.test(line))?.line;
-  if (!looksLikeRaft(history, findLine)) return undefined;
+  if (!looksLikeRaft(dataKind, findLine)) return undefined;
   return findBrokenRule(tableOf(result));
 }
 
 /** Returns the first rule of Raft that a simulation has broken. */
 export function findBrokenRuleInTrace(
   trace: readonly string[],
-  history: readonly HistoryEntry[],
+  facts: RunFacts,
 ): RaftCause | undefined {
   const findLine = (pattern: RegExp) =>
     trace.find((line) => pattern.test(line));
-  if (!looksLikeRaft(history, findLine)) return undefined;
-  return findBrokenRule(new MessageTable(trace, { history }));
+  if (!looksLikeRaft(facts.dataKind, findLine)) return undefined;
+  return findBrokenRule(new MessageTable(trace, facts));
 }

@@ -2,6 +2,7 @@
  * Writes the hints of a valid test. A hint points out a bug or a risk that
  * Maelstrom overlooks. docs/development/adding-a-hint.md has the steps for a new one.
  */
+import { hasAdditions } from "../../testing/checkers/data_kind.ts";
 import { formatSeconds, formatValue } from "../../testing/explain/phrases.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
@@ -121,10 +122,12 @@ export function checkHints(
  * Points out that no transaction read a value. A short run may read only empty
  * keys, so this applies only if a strict check has found a problem, too.
  */
-function nullReadsHint({ history, hints: problems }: TestResult): Hint {
-  if (problems.length === 0) return [];
+function nullReadsHint(
+  { history, dataKind, hints: problems }: TestResult,
+): Hint {
+  if (dataKind !== "transactions" || problems.length === 0) return [];
   const reads = history
-    .filter(({ f, status }) => f === "txn" && status === "ok")
+    .filter(({ status }) => status === "ok")
     // The schema of a successful reply guarantees this shape.
     .flatMap(({ result }) => result as unknown[][])
     .filter(([type]) => type === "r");
@@ -135,7 +138,8 @@ function nullReadsHint({ history, hints: problems }: TestResult): Hint {
 }
 
 /** Names the nodes whose final read failed or got no reply. */
-function finalReadHint({ history }: TestResult): Hint {
+function finalReadHint({ history, dataKind }: TestResult): Hint {
+  if (!hasAdditions(dataKind)) return [];
   const unsuccessful = history.filter(({ final, f, status }) =>
     final && f === "read" && status !== "ok"
   );

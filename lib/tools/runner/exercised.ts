@@ -78,15 +78,19 @@ export class Exercised {
 
   /** Adds a run that broke no check. */
   add(result: TestResult): this {
-    const { causedFaults } = result;
+    const { causedFaults, dataKind } = result;
     // A disruption is a fault that had an effect.
     const disruptions = findDisruptions(result);
     const isPartition = ({ kind }: { kind: string }) => kind === "partition";
     if (causedFaults.some(isPartition)) this.partitioned++;
     if (disruptions.some(isPartition)) this.cut++;
     // A single shared read proves replication, so further runs need no search.
-    if (this.sharedReads === 0) this.#countReads(result, disruptions);
-    if (!this.#sharesCommits) this.#checkListings(result, disruptions);
+    if (dataKind === "transactions" && this.sharedReads === 0) {
+      this.#countReads(result, disruptions);
+    }
+    if (dataKind === "logs" && !this.#sharesCommits) {
+      this.#checkListings(result, disruptions);
+    }
     return this;
   }
 

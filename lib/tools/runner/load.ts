@@ -37,8 +37,8 @@ const FOLLOW_UP_PAUSE_MS = 200;
 const MAX_QUEUED_MS = 6000;
 
 /**
- * The results of reads are kept until all results together have this many
- * elements. Final reads are always kept.
+ * The reads of a set are kept until they have this many elements in all. Final
+ * reads are always kept.
  */
 const MAX_ELEMENTS = 20_000_000;
 /**
@@ -465,11 +465,13 @@ export class Load {
     if (worker) worker.fatalEntry = entry;
   }
 
-  /** Counts the elements of a result, and drops a read beyond `MAX_ELEMENTS`. */
+  /** Counts the elements of a set's read, and drops those beyond `MAX_ELEMENTS`. */
   #limitKeptElements(entry: HistoryEntry): void {
+    // The checks of other data may need every result.
+    if (this.#context.workload.dataKind !== "set") return;
     if (!Array.isArray(entry.result) || entry.final) return;
     this.#elementCount += entry.result.length;
-    if (entry.f === "read" && this.#elementCount > MAX_ELEMENTS) {
+    if (this.#elementCount > MAX_ELEMENTS) {
       entry.result = NOT_KEPT;
     }
   }

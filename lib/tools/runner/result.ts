@@ -1,4 +1,5 @@
 /** The result of a test. */
+import type { DataKind } from "../../testing/checkers/data_kind.ts";
 import type { Finding, HistoryEntry } from "../../testing/checkers/history.ts";
 import type { Message } from "../../core/rpc/message.ts";
 import type { NodeFiles } from "../process/node_files.ts";
@@ -85,6 +86,8 @@ interface Conditions {
 interface Traffic {
   /** All operations. */
   history: readonly HistoryEntry[];
+  /** The kind of the workload's data, which selects the explanations. */
+  dataKind?: DataKind | undefined;
   /**
    * The indices of the operations without a reply that got one when they were
    * sent again.

@@ -579,6 +579,7 @@ export class TestRun {
       slowedLoop,
       endlessLoop,
       history,
+      dataKind: this.#workload.dataKind,
       nodes: this.#options.nodeIds,
       setUp: messages.setUp,
       startUs: this.#startUs,

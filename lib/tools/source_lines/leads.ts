@@ -3,6 +3,7 @@
  * such as the handling of the failed request or the sending of a lost message.
  */
 import { isFromCheck } from "../../testing/checkers/check_name.ts";
+import { findWriteName } from "../../testing/checkers/data_kind.ts";
 import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { findUnansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
@@ -42,13 +43,6 @@ export type Lead =
   | "background"
   /** The main loop, which reads the input. */
   | "loop";
-
-/** Maps each kind of read to the operation that writes its data. */
-const WRITERS: ReadonlyMap<string, string> = new Map([
-  ["read", "add"],
-  ["poll", "send"],
-  ["committed", "commit"],
-]);
 
 /** Returns the leads of a failure, the most promising first. */
 export function findLeads(run: Failed): Lead[] {
@@ -194,9 +188,9 @@ function findFailedOperations(
  */
 function findWrite(
   read: HistoryEntry,
-  { history }: Failed,
+  { history, table }: Failed,
 ): HistoryEntry | undefined {
-  const writer = WRITERS.get(read.f);
+  const writer = findWriteName(read, table.dataKind);
   if (writer === undefined) return undefined;
   return history.find(({ f }) => f === writer);
 }

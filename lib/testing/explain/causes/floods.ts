@@ -3,6 +3,7 @@
  * forwarding loop, in which nodes pass a message to each other forever, or a
  * storm, in which one node keeps resending a message.
  */
+import { isAddition } from "../../checkers/data_kind.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import type { Flood, ForwardingLoop, Storm } from "../detectors/flood.ts";
 import { findSimulatedFlood } from "../detectors/storm.ts";
@@ -147,7 +148,8 @@ function findAddRequest(
 ): TracedMessage | undefined {
   if (isStore(message.dest)) return undefined;
   const earlierAdditions = history.filter((operation) =>
-    operation.f === "add" && operation.invokedAt <= message.sentMs
+    isAddition(operation, table.dataKind) &&
+    operation.invokedAt <= message.sentMs
   );
   const addition = earlierAdditions
     .slice(-MAX_SEARCHED_ADDITIONS)

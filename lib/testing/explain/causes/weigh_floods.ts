@@ -3,6 +3,7 @@
  * with it.
  */
 import { isObject } from "../../../util/is_object.ts";
+import type { DataKind } from "../../checkers/data_kind.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { requestedOperations } from "../../checkers/txn/operations.ts";
 import type { Assessment } from "../detectors/cause.ts";
@@ -76,21 +77,25 @@ function concernsProblem(message: TracedMessage, subject: Subject): boolean {
   const { operations, table } = subject;
   const keyName = isStore(message.dest) ? guessKeyName(message) : undefined;
   if (keyName !== undefined) {
-    return operations.some((operation) => usesKey(operation, keyName));
+    return operations.some((operation) =>
+      listKeys(operation, table.dataKind).some((key) => `${key}` === keyName)
+    );
   }
   return listInvolvedValues(subject).some((value) =>
     table.carries(message, value)
   );
 }
 
-function usesKey(operation: HistoryEntry, name: string): boolean {
-  return listKeys(operation).some((key) => `${key}` === name);
-}
-
 /** Returns the keys of the registers, lists or logs that an operation uses. */
-function listKeys(operation: HistoryEntry): unknown[] {
+function listKeys(
+  operation: HistoryEntry,
+  dataKind: DataKind | undefined,
+): unknown[] {
   const { f, key, value } = operation;
-  if (f === "txn") return requestedOperations(operation).map(([, key]) => key);
+  if (dataKind === "transactions" && f === "txn") {
+    return requestedOperations(operation).map(([, key]) => key);
+  }
+  if (dataKind !== "logs") return [key];
   // A request for committed offsets lists its logs, as in `["7"]`.
   if (f === "committed" && Array.isArray(value)) return value;
   // A poll or a commit maps its logs to offsets, as in `{ "7": 0 }`.

@@ -45,8 +45,11 @@ export function collectFacts(subject: Subject): OperationFacts | undefined {
   const replies = operations
     .map((operation) => table.replyTo(operation))
     .filter((reply) => reply !== undefined);
+  // The text of a conflict with one operation speaks of a value that nobody stored.
+  const isConflict = problem.kind === "not-linearizable" &&
+    (contradicted !== undefined || table.dataKind === "registers");
   const facts: OperationFacts = {
-    kind: problem.kind === "not-linearizable" ? "conflict" : "operations",
+    kind: isConflict ? "conflict" : "operations",
     atMs: failed.invokedAt,
     node: failed.node,
     operations,

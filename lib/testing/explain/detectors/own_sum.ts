@@ -34,7 +34,7 @@ export function findOwnSum(subject: Subject): OwnSum | undefined {
   if (lastAddition === undefined) return undefined;
   if (!hasOnlyOwnAdditions(read, additions)) return undefined;
   if (receivedExpectedSum(node, lastAddition, subject)) return undefined;
-  const accesses = selectCounterAccesses(replayStores(table), read, history);
+  const accesses = selectCounterAccesses(replayStores(table), read, table);
   if (accesses.length > 0) return undefined;
 
   const isSharing = sharesCounts(node, lastAddition, table);

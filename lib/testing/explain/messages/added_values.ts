@@ -3,18 +3,10 @@
  * workloads.
  */
 import { canonical } from "../../../util/canonical.ts";
-import type { HistoryEntry } from "../../checkers/history.ts";
 import type { Cell } from "./fields.ts";
 import type { Links } from "./links.ts";
 import { isClient, type TracedMessage } from "./message.ts";
 import { isCollection } from "./relevance.ts";
-
-/** Whether an operation is a read that returned a list of values. */
-export function isSetRead(
-  operation: HistoryEntry,
-): operation is HistoryEntry & { result: unknown[] } {
-  return operation.f === "read" && Array.isArray(operation.result);
-}
 
 /**
  * Gives each added value a rank: the position of the first request that added
@@ -35,13 +27,12 @@ export class AddedValues {
   #hasCollections = false;
 
   constructor(links: Links) {
-    const hasSetReads = links.history.some(isSetRead);
+    const isSet = links.dataKind === "set";
     for (const request of links.messages) {
       if (!isClient(request.src)) continue;
       // Take the value from the history if possible, because custom workloads
-      // may use other field names. Counter workloads also have an "add"
-      // operation, so only use the history if reads return lists.
-      const operation = hasSetReads ? links.operationOf(request) : undefined;
+      // may use other field names.
+      const operation = isSet ? links.operationOf(request) : undefined;
       const value = operation?.f === "add"
         ? operation.value
         : readAddedValue(request);

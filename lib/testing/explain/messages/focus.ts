@@ -2,13 +2,17 @@
  * Finds the values that a failed check is about, and the operations that wrote
  * them.
  */
+import type { DataKind } from "../../checkers/data_kind.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { containsUnderKey } from "./relevance.ts";
 import type { Subject } from "./subject.ts";
 
-/** The kinds of operation that write to logs, or within transactions. */
-const WRITE_KINDS: readonly string[] = ["send", "txn"];
+/** The operation that writes values under a key, by the kind of data. */
+const KEYED_WRITES: Partial<Record<DataKind, string>> = {
+  logs: "send",
+  transactions: "txn",
+};
 
 /**
  * Returns up to two values that are wrong or missing. If the problem compares
@@ -38,10 +42,11 @@ function findFirstDifference(a: unknown[], b: unknown[]): unknown[] {
  * Returns the operations that wrote the values on which two results disagree.
  */
 export function findWriters(subject: Subject): HistoryEntry[] {
-  const { problem, history } = subject;
+  const { problem, history, table: { dataKind } } = subject;
   const key = problem.keys?.[0];
   if (problem.kind !== "disagreement" || key === undefined) return [];
-  const writes = history.filter(({ f }) => WRITE_KINDS.includes(f));
+  const writeName = dataKind && KEYED_WRITES[dataKind];
+  const writes = history.filter(({ f }) => f === writeName);
   return findWrongValues(subject)
     .map((value) =>
       writes.find(({ request }) => containsUnderKey(request, key, value))

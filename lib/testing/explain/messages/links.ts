@@ -1,5 +1,6 @@
 /** The messages and faults of a trace, linked to each other. */
 import { SERVICES } from "../../../core/node/services.ts";
+import type { DataKind } from "../../checkers/data_kind.ts";
 import { countRequests, type HistoryEntry } from "../../checkers/history.ts";
 import type { TracedBody, TraceEvent } from "../../trace/event.ts";
 import {
@@ -34,6 +35,8 @@ import { isAtOrBefore } from "./timing.ts";
 export interface RunFacts {
   /** The clients' operations. */
   history?: readonly HistoryEntry[];
+  /** The kind of the workload's data. Without one, the names of operations mean nothing. */
+  dataKind?: DataKind | undefined;
   /**
    * The nodes' ids. By default, all ids that belong to neither a client nor a
    * Maelstrom service.
@@ -72,6 +75,7 @@ export class Links {
   /** The ids of the senders and receivers of internal messages. */
   readonly internalIds = new Set<string>();
   readonly history: readonly HistoryEntry[];
+  readonly dataKind: DataKind | undefined;
   readonly facts: RunFacts;
   readonly faults: TracedFault[] = [];
   /** The "eof", "exit" and "unfinished" events. Simulations have none. */
@@ -90,6 +94,7 @@ export class Links {
     this.facts = facts;
     this.#nodes = facts.nodes ? new Set(facts.nodes) : undefined;
     this.history = facts.history ?? [];
+    this.dataKind = facts.dataKind;
     for (const event of trace) this.add(event);
   }
 

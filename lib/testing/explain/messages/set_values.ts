@@ -13,10 +13,11 @@
  * content of that field in one message. A candidate is a field that may carry
  * values. In its cells, `parts` has the ranks of those values.
  */
+import { hasListResult } from "../../checkers/read_differ.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { lastItem } from "../../../util/non_empty.ts";
-import { AddedValues, isSetRead } from "./added_values.ts";
+import { AddedValues } from "./added_values.ts";
 import {
   type Candidate,
   dropLessPlausible,
@@ -287,7 +288,7 @@ export class SetValues {
    * replied. Skips reads whose reply the trace lacks.
    */
   #explainsReads(firstArrivals: FirstArrivals): boolean {
-    const allReads = this.#links.history.filter(isSetRead);
+    const allReads = this.#links.history.filter(hasListResult);
     for (const [node, reads] of groupBy(allReads, (read) => read.node)) {
       // A run needs about a million lookups here, hence the typed array. A
       // value that never reached the node has the arrival time `Infinity`.

@@ -85,6 +85,7 @@ function createCountQuery(): Operation {
  * end.
  */
 export const callbacksWorkload: Workload = {
+  dataKind: "callbacks",
   generate(random, index, nodes) {
     if (random.chance(SIMULATION_FIRE_SHARE)) {
       const target = random.pick([...nodes, "nobody"]);

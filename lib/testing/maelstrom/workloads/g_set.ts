@@ -31,6 +31,7 @@ const REPLIES: RepliesOf<GSetProtocol> = {
  * elements.
  */
 export const gSetWorkload: Workload = {
+  dataKind: "set",
   generate: (random, index) =>
     random.chance(SIMULATION_ADD_SHARE)
       ? { f: "add", value: index }

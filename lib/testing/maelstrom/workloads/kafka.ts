@@ -132,6 +132,7 @@ function generateOperation(
  * commits the offsets.
  */
 export const kafkaWorkload: Workload = {
+  dataKind: "logs",
   generate: generateOperation,
   request({ f, key, value }) {
     if (f === "send") return { type: f, key, msg: value };

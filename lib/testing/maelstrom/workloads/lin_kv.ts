@@ -46,6 +46,7 @@ const REPLIES: RepliesOf<KvProtocol> = {
  * The workload `lin-kv`: linearizable registers with `read`, `write` and `cas`.
  */
 export const linKvWorkload: Workload = {
+  dataKind: "registers",
   generate(random, index) {
     const key = pickKey(random, index, REGISTER_ROTATION);
     const f = random.pick(["read", "write", "cas"]);

@@ -34,6 +34,7 @@ const REPLIES: RepliesOf<CounterProtocol> = {
  * the end, every node must have the right sum.
  */
 export const pnCounterWorkload: Workload = {
+  dataKind: "counter",
   generate: (random) =>
     random.chance(SIMULATION_ADD_SHARE)
       ? { f: "add", value: random.int(2 * MAX_DELTA + 1) - MAX_DELTA }

@@ -66,6 +66,7 @@ export function transactionsWorkload(
   { writeType, readSchema, check }: TransactionKind,
 ): Workload {
   return {
+    dataKind: "transactions",
     generate(random, index) {
       const length = 1 + random.int(MAX_TXN_LENGTH);
       const txn = Array.from({ length }, (_, i): TxnOperation => {

@@ -10,6 +10,7 @@ const REPLIES: RepliesOf<UniqueIdsProtocol> = { generate: { id: "any" } };
 
 /** The workload `unique-ids`: no two requests get the same id. */
 export const uniqueIdsWorkload: Workload = {
+  dataKind: "ids",
   generate: () => ({ f: "generate" }),
   request: () => ({ type: "generate" }),
   replies: REPLIES,

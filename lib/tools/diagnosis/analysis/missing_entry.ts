@@ -17,7 +17,7 @@ const MISSING_KEY = /\bKeyError: (\d+)\b/;
 export function remedyMissingEntry(result: TestResult): Remedy | undefined {
   const error = findCrash(result) ?? result.threadError;
   const [, key] = MISSING_KEY.exec(error?.text ?? "") ?? [];
-  const isExercise = result.history.some(({ f }) => f === "fire");
+  const isExercise = result.dataKind === "callbacks";
   if (error === undefined || key === undefined || !isExercise) return undefined;
   const msgId = Number(key);
   const table = tableOf(result);

@@ -2,6 +2,7 @@
  * Suggests a fix for the mistakes that are evident from the failure itself,
  * such as a node's crash message or an error code.
  */
+import { isAddition } from "../../../testing/checkers/data_kind.ts";
 import type { Remedy } from "../../../testing/explain/detectors/cause.ts";
 import { isNonZeroId } from "../../../testing/explain/messages/linker.ts";
 import {
@@ -47,12 +48,11 @@ export function findRemedy(
 
 /** Chooses a remedy for a node that passed a store's "key does not exist" on to its client. */
 function remedyErrorReply(
-  { history, table, operations: [failed] }: Subject,
+  { table, operations: [failed] }: Subject,
 ): Remedy | undefined {
   if (failed?.code !== ErrorCode.keyDoesNotExist) return undefined;
   // Only the clients of a register accept this error.
-  const isRegister = history.some(({ f }) => f === "write" || f === "cas");
-  if (isRegister) return undefined;
+  if (table.dataKind === "registers") return undefined;
   return remedyMissingKey(table, failed.node, failed.completedAt);
 }
 
@@ -100,7 +100,9 @@ function waitedForPeer(result: TestResult, table: MessageTable): boolean {
   const addition = result.history.findLast((entry) =>
     clientOf(entry) === goneClient
   );
-  if (!addition?.unanswered || addition.f !== "add") return false;
+  if (!addition?.unanswered || !isAddition(addition, table.dataKind)) {
+    return false;
+  }
   const endMs = Math.min(repliedUs / 1000, addition.completedAt);
   const isLostToPeer = (message: TracedMessage) =>
     message.src === addition.node && message.lost && isBetweenNodes(message);

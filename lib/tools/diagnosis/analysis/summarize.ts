@@ -117,7 +117,7 @@ export function summarizeTest(
     ...(isValid ? findWeaknesses(result, options, testWorkload) : {}),
     stuck,
     figures,
-    traffic: analyseTraffic(result, nodeIds, { isSet: hasStableLatencies }),
+    traffic: analyseTraffic(result, nodeIds),
     limits,
     inflated,
     late,

@@ -52,18 +52,13 @@ export interface TrafficFigures {
   slowest?: Route | undefined;
 }
 
-/**
- * Analyses the stored messages of a test.
- *
- * @param options.isSet Whether the workload adds values to a set.
- */
+/** Analyses the stored messages of a test. */
 export function analyseTraffic(
   result: TestResult,
   nodes: readonly string[],
-  { isSet }: { isSet: boolean },
 ): TrafficFigures {
   const table = tableOf(result);
-  const tracesValues = isSet && canTraceValues(result);
+  const tracesValues = result.dataKind === "set" && canTraceValues(result);
   const values = tracesValues && table.values.isTraceable
     ? table.values
     : undefined;

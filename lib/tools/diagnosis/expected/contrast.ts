@@ -5,6 +5,7 @@ import {
   type LogCheckName,
   type TransactionCheckName,
 } from "../../../testing/checkers/check_name.ts";
+import type { DataKind } from "../../../testing/checkers/data_kind.ts";
 import type {
   Finding,
   HistoryEntry,
@@ -29,8 +30,6 @@ const RULES_BY_CHECK: ReadonlyMap<string, Expectations> = new Map<
   ["callbacks", CALLBACKS],
   ["linearizable", REGISTER],
 ]);
-
-const LOG_OPERATIONS: readonly string[] = ["send", "poll", "committed"];
 
 /**
  * The checks to which the rules for logs apply. A user's own check may mean
@@ -76,8 +75,9 @@ export interface Contrast extends Omit<Expectation, "found"> {
 export function findContrast(
   finding: Finding,
   history: readonly HistoryEntry[],
+  dataKind: DataKind | undefined,
 ): Contrast | undefined {
-  const expectation = findExpectation(finding, history);
+  const expectation = findExpectation(finding, history, dataKind);
   if (expectation === undefined) return undefined;
   const found = expectation.found.map(([entry, part]) => ({
     operation: entry.index,
@@ -90,11 +90,12 @@ export function findContrast(
 function findExpectation(
   finding: Finding,
   history: readonly HistoryEntry[],
+  dataKind: DataKind | undefined,
 ): Expectation | undefined {
   const { check, kind, proof, operations = [], keys = [], values } = finding;
   const [first, second] = lookUpOperations(history, operations.slice(0, 2));
   if (!first || !kind) return undefined;
-  const rules = selectRules(finding, first);
+  const rules = selectRules(finding, dataKind);
   // A register may correctly answer with an error, such as a failed compare-and-set.
   const rulesCoverErrors = rules === REGISTER;
   if (first.status !== "ok" && !rulesCoverErrors) return expectSuccess(first);
@@ -108,17 +109,17 @@ function findExpectation(
     : rules?.[kind]?.(breach);
 }
 
-/** Chooses a workload's rules. Logs and transactions share names of checks, so the operation decides. */
+/** Chooses a workload's rules. Logs and transactions share names of checks, so the kind of data decides. */
 function selectRules(
   finding: Finding,
-  { f: operationName }: HistoryEntry,
+  dataKind: DataKind | undefined,
 ): Expectations | undefined {
-  if (operationName === "txn") {
+  if (dataKind === "transactions") {
     return isFromCheck(finding, ...TRANSACTION_CHECKS)
       ? TRANSACTIONS
       : undefined;
   }
-  const isAboutLog = LOG_OPERATIONS.includes(operationName) &&
+  const isAboutLog = dataKind === "logs" &&
     isFromCheck(finding, ...LOG_CHECKS);
   return isAboutLog ? LOGS : RULES_BY_CHECK.get(finding.check);
 }

@@ -73,11 +73,13 @@ function findCopies(
 
 /** Returns the value that the problem's second operation has written or read. */
 export function findWritten(
-  { problem, operations: [, witness] }: Subject,
+  { problem, operations: [, witness], table }: Subject,
 ): Written | undefined {
   const { kind, proof, keys: [key] = [], values: [element] = [] } = problem;
   if (witness === undefined || proof === "unwritten-value") return undefined;
-  if (kind === "not-linearizable") return { key, value: valueAfter(witness) };
+  if (table.dataKind === "registers" && kind === "not-linearizable") {
+    return { key, value: valueAfter(witness) };
+  }
   return proof === "lost-append" ? { key, value: element } : undefined;
 }
 

@@ -1,4 +1,5 @@
 /** Selects the last inputs of a node that may have shaped its wrong result. */
+import { findWriteName } from "../../../testing/checkers/data_kind.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { mark } from "../../../testing/explain/causes/marks.ts";
 import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
@@ -27,14 +28,6 @@ import { preferRequests } from "./prefer_requests.ts";
  * peer, or one key of a store.
  */
 const MAX_SOURCES = 3;
-/**
- * Maps each of Kafka's reading operations to the one that writes its data. Any
- * other operation, such as `txn`, counts as writing its own data.
- */
-const WRITE_BY_READ: ReadonlyMap<string, string> = new Map([
-  ["poll", "send"],
-  ["committed", "commit"],
-]);
 
 /** The marks of the messages that a node got before its wrong reply. */
 export interface InputMarks {
@@ -123,7 +116,8 @@ function findLastWrite(
   const namesWrites = problem.kind !== "stale-read" && operations.length !== 1;
   if (namesWrites) return undefined;
   if (!repliedFromMemory(reply, table)) return undefined;
-  const writeType = WRITE_BY_READ.get(operation.f) ?? operation.f;
+  // Any other operation, such as a transaction, counts as writing its own data.
+  const writeType = findWriteName(operation, table.dataKind) ?? operation.f;
   return inputs.findLast((input) =>
     isClient(input.src) && input.m !== reply.request &&
     table.operationOf(input)?.f === writeType &&

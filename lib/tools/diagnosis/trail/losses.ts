@@ -250,7 +250,7 @@ function findMissingSum(
   { table, problem: { kind, values = [] } }: Subject,
   mayHoldAmount: (field: string) => boolean = () => true,
 ): number | undefined {
-  if (kind !== "wrong-sum") return undefined;
+  if (table.dataKind !== "counter" || kind !== "wrong-sum") return undefined;
   const { result, least, most } = readWrongSum(values);
   // If a range of sums is allowed, the missing amount is unknown.
   if (least !== most) return undefined;

@@ -84,7 +84,7 @@ function describeSymptoms(result: TestResult): ProblemWords {
   const [first] = listProblems(result);
   // Rejected output takes the first place, and it has no expected value.
   const contrast = first && result.rejections.length === 0
-    ? findContrast(first, result.history)
+    ? findContrast(first, result.history, result.dataKind)
     : undefined;
   const [firstLines = [], ...others] = describeProblems(result);
   const [text = "", ...details] = [

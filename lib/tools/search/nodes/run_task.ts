@@ -29,7 +29,7 @@ import { MAX_EXPLAINED, Recording } from "./recording.ts";
 import { type Listeners, runTwice } from "./run_twice.ts";
 import { toSeedResult } from "./tables.ts";
 import type { RunResult, ShrinkResult, Task } from "./tasks.ts";
-import { toBriefResult, toTestResult } from "./test_result.ts";
+import { findDataKind, toBriefResult, toTestResult } from "./test_result.ts";
 import { TracedRetries } from "./traced_retries.ts";
 import { usageText } from "./usage_text.ts";
 
@@ -177,7 +177,10 @@ function describePass(
   choices: Choices,
 ): TestResult {
   const brokenRule = runsUsersNode(choices)
-    ? findBrokenRuleInTrace(recording.trace, result.history)
+    ? findBrokenRuleInTrace(recording.trace, {
+      history: result.history,
+      dataKind: findDataKind(result, planned.options),
+    })
     : undefined;
   return { ...toBriefResult(result, planned.options), brokenRule };
 }

@@ -1,11 +1,14 @@
 /**
  * Converts a simulation to the result of a test, which reports are made from.
  */
+import { findCheckedKind } from "../../../testing/checkers/checked_kind.ts";
+import type { DataKind } from "../../../testing/checkers/data_kind.ts";
 import type { Finding } from "../../../testing/checkers/history.ts";
 import { MODULE_RULES } from "../../../testing/explain/causes/programs.ts";
 import type { ModuleCause } from "../../../testing/explain/detectors/cause.ts";
 import { explainWith } from "../../../testing/explain/explain.ts";
 import { isInternal } from "../../../testing/explain/messages/message.ts";
+import { resolveWorkload } from "../../../testing/maelstrom/workload.ts";
 import type { CausedFault } from "../../runner/nemesis.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -62,6 +65,7 @@ export function toTestResult(
   const findings = failure ? [] : collectFindings(result);
   const messages = collectMessages(events);
   const isTruncated = trace.length < result.events;
+  const dataKind = findDataKind(result, options);
   const lastLoadRequest = history.findLast(({ final }) => !final);
   return {
     ...EMPTY_RESULT,
@@ -74,16 +78,27 @@ export function toTestResult(
       history,
       trace: events,
       isTruncated,
+      dataKind,
     }),
     causedFaults: listCausedFaults(result, options),
     leadership: result.elections?.leadership,
     history,
+    dataKind,
     messages,
     messageCount: counts.messages,
     messagesBetweenNodes: messages.filter(isInternal).length,
     loadMs: lastLoadRequest?.invokedAt ?? 0,
     elapsedMs: simulatedMs,
   };
+}
+
+/** Returns the kind of data that a simulation's workload declares, or else that its checker implies. */
+export function findDataKind(
+  { findings, history }: SimulationResult,
+  { workload }: SimulationOptions,
+): DataKind | undefined {
+  const declared = workload && resolveWorkload(workload).dataKind;
+  return declared ?? findCheckedKind(findings, history);
 }
 
 /**

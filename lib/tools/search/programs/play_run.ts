@@ -109,11 +109,13 @@ function findSuspects(
  * Returns the indices of the operations that the first problem names. For a
  * missing value, this includes the operation that added it.
  */
-function namedOperations({ findings, history }: TestResult): number[] {
+function namedOperations(
+  { findings, history, dataKind }: TestResult,
+): number[] {
   const failed = findings.find(({ outcome }) => outcome === "fail");
   if (failed === undefined) return [];
   const { kind, operations = [], values = [] } = failed;
-  if (kind !== "missing-values") return [...operations];
+  if (dataKind !== "set" || kind !== "missing-values") return [...operations];
   const added = history.find(({ f, value }) =>
     f === "add" && value === values[0]
   );

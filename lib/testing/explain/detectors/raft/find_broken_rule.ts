@@ -1,6 +1,6 @@
 /** Finds the first rule of Raft that a run has broken, and decides whether it explains a failure. */
+import type { DataKind } from "../../../checkers/data_kind.ts";
 import type { FindingKind } from "../../../checkers/facts.ts";
-import type { HistoryEntry } from "../../../checkers/history.ts";
 import { hasArrived } from "../../messages/message.ts";
 import type { Subject } from "../../messages/subject.ts";
 import type { MessageTable } from "../../messages/table.ts";
@@ -15,14 +15,6 @@ import { explainLoss } from "./explain_loss.ts";
 import { collectLogFacts, type LogFacts } from "./log_facts.ts";
 import { findFirstLoss } from "./lost_entries.ts";
 import { readEvents } from "./read_events.ts";
-
-/** The operations of the workloads for which people write Raft. */
-const OPERATIONS: ReadonlySet<string> = new Set([
-  "read",
-  "write",
-  "cas",
-  "txn",
-]);
 
 /** The problems that a lost or reordered command can cause. */
 const WRONG_RESULTS: ReadonlySet<FindingKind | undefined> = new Set([
@@ -46,9 +38,9 @@ interface BrokenRules {
   firstHarmful: RaftCause | undefined;
 }
 
-/** Whether a history belongs to a workload whose nodes may use Raft. */
-export function mayUseRaft(history: readonly HistoryEntry[]): boolean {
-  return history.every(({ f }) => OPERATIONS.has(f));
+/** Whether people write Raft for this kind of data. */
+export function mayUseRaft(dataKind: DataKind | undefined): boolean {
+  return dataKind === "registers" || dataKind === "transactions";
 }
 
 /** Returns the first rule of Raft that a run has broken, whatever came of it. */
@@ -88,7 +80,7 @@ function hasReached(
 }
 
 function checkRules(table: MessageTable): BrokenRules {
-  const events = mayUseRaft(table.history) ? readEvents(table) : undefined;
+  const events = mayUseRaft(table.dataKind) ? readEvents(table) : undefined;
   if (!events) return { first: undefined, firstHarmful: undefined };
   const doubleVotes = findDoubleVotes(events, table);
   const splitTerms = listSplitTerms(events);

@@ -4,6 +4,7 @@
  */
 import { canonical } from "../../../../util/canonical.ts";
 import { ErrorCode } from "../../../../util/errors.ts";
+import { isAddition } from "../../../checkers/data_kind.ts";
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import { isStore, type TracedMessage } from "../../messages/message.ts";
 import type { MessageTable } from "../../messages/table.ts";
@@ -140,8 +141,8 @@ export function isDuringAny(
  */
 export function findPendingAdditions(
   access: Access,
-  history: readonly HistoryEntry[],
+  { history, dataKind }: MessageTable,
 ): HistoryEntry[] {
   const pending = history.filter((operation) => isDuring(access, operation));
-  return pending.every(({ f }) => f === "add") ? pending : [];
+  return pending.every((entry) => isAddition(entry, dataKind)) ? pending : [];
 }

@@ -5,6 +5,7 @@
  */
 import { groupBy } from "../../../../util/group_by.ts";
 import type { HistoryEntry } from "../../../checkers/history.ts";
+import type { MessageTable } from "../../messages/table.ts";
 import {
   type Access,
   isConflict,
@@ -32,8 +33,9 @@ interface ConsultedKey {
 export function selectCounterAccesses(
   allAccesses: readonly Access[],
   read: HistoryEntry,
-  history: readonly HistoryEntry[],
+  { history, dataKind }: MessageTable,
 ): Access[] {
+  if (dataKind !== "counter") return [];
   const { f, result } = read;
   if (f !== "read" || typeof result !== "number") return [];
   const accesses = selectUntil(allAccesses, read);

@@ -20,7 +20,7 @@ import { isAboutCounter } from "./versions.ts";
  * problem.
  */
 export function findStoreMisuses(subject: Subject): StoreMisuse[] {
-  const { operations, history, table } = subject;
+  const { operations, table } = subject;
   const [wrongOperation] = operations;
   // These misuses explain wrong results, not errors or timeouts.
   if (wrongOperation?.status !== "ok") return [];
@@ -28,7 +28,7 @@ export function findStoreMisuses(subject: Subject): StoreMisuse[] {
   const accesses = replayStores(table);
   const counterAccesses = overcountsGrowOnlySum(wrongOperation, subject)
     ? []
-    : selectCounterAccesses(accesses, wrongOperation, history);
+    : selectCounterAccesses(accesses, wrongOperation, table);
   // The wrong result may be contradicted by an operation that completes later,
   // so search the accesses until all successful operations involved have
   // completed.

@@ -29,7 +29,7 @@ export function findIgnoredConflict(
   accesses: readonly Access[],
   subject: Subject,
 ): FaultyUpdate | undefined {
-  const { history } = subject;
+  const { history, table } = subject;
   const wouldChangeSum = ({ request: { body } }: Access) =>
     !areEquivalent(body["from"], body["to"], subject);
   const conflicts = accesses
@@ -45,7 +45,7 @@ export function findIgnoredConflict(
   for (const conflict of conflicts) {
     // The `cas` may belong to any of these additions, so report it only if all
     // of them were lost.
-    const additions = findPendingAdditions(conflict, history);
+    const additions = findPendingAdditions(conflict, table);
     const isIgnored = additions.length > 0 &&
       additions.every((addition) => isLostAfter(conflict, addition, accesses));
     if (!isIgnored) continue;

@@ -2,12 +2,16 @@
  * Detects a lost update in a key-value store: a node overwrote a value that it
  * had never seen. For example, two nodes both read 5, and then one writes 6 and
  * the other writes 7.
+ *
+ * Each replacement of a value is one of three cases: a `cas`, a write that is
+ * based on a read, or a blind write. Each case has a function that decides
+ * whether data was lost.
  */
+import type { DataKind } from "../../../checkers/data_kind.ts";
 import { canonical } from "../../../../util/canonical.ts";
 import type { TracedFault, TracedMessage } from "../../messages/message.ts";
 import { isCollection } from "../../messages/relevance.ts";
 import type { Subject } from "../../messages/subject.ts";
-import type { Remedy } from "../cause.ts";
 import {
   type Access,
   findPendingAdditions,
@@ -24,6 +28,17 @@ import {
   isAboutCounter,
 } from "./versions.ts";
 
+/**
+ * The kinds of data in which a write must build on the value that it replaces.
+ * A register is meant to be overwritten, and so may data of an unknown kind be.
+ */
+const UPDATED_KINDS: ReadonlySet<DataKind | undefined> = new Set([
+  "set",
+  "counter",
+  "logs",
+  "transactions",
+  "ids",
+]);
 /** A read older than this may be unrelated to the write that follows it. */
 const MAX_READ_AGE_MS = 1000;
 /** Matches a lone digit 0, `[]` or `{}` anywhere in a JSON text. */
@@ -51,14 +66,11 @@ export function findOverwrite(
   allAccesses: readonly Access[],
   subject: Subject,
 ): Overwrite | undefined {
-  // If clients send writes, as they do to a register, overwriting is intended.
-  if (subject.history.some(({ f }) => f === "write")) return undefined;
+  if (!UPDATED_KINDS.has(subject.table.dataKind)) return undefined;
   for (const replacement of listReplacements(suspects, subject)) {
     if (!concernsProblem(replacement, subject)) continue;
     const cause = explainReplacement(replacement, allAccesses, subject);
-    if (cause === undefined) continue;
-    if (isBlindWrite(cause) && mayBeMirror(replacement, subject)) continue;
-    return { ...cause, remedy: chooseRemedy(cause) };
+    if (cause) return cause;
   }
   return undefined;
 }
@@ -110,32 +122,41 @@ function explainReplacement(
   allAccesses: readonly Access[],
   subject: Subject,
 ): Overwrite | undefined {
-  const { write, replaced } = replacement;
-  const equalsReplaced = (version: unknown) =>
-    areEquivalent(version, replaced.value, subject);
-
-  // In lww-kv, the last-write-wins store, a `cas` can match an outdated value.
-  if (write.request.body.type === "cas") {
-    const seen = write.request.body["from"];
-    return equalsReplaced(seen)
-      ? undefined
-      : { ...toOverwrite(replacement), seen };
+  if (replacement.write.request.body.type === "cas") {
+    return explainCas(replacement, subject);
   }
   if (repeatsOwnCas(replacement)) return undefined;
 
   const readReply = findTriggeringReply(replacement, subject);
   if (readReply) return explainWriteAfterRead(replacement, readReply, subject);
-
   const outdatedRead = findOutdatedRead(replacement, allAccesses, subject);
-  if (outdatedRead) {
-    return toOverwriteAfterRead(replacement, outdatedRead.reply);
-  }
+  return outdatedRead
+    ? toOverwriteAfterRead(replacement, outdatedRead.reply)
+    : explainBlindWrite(replacement, subject);
+}
 
-  // A transaction may ask for a write without a read. The first operation is
-  // taken to represent the whole workload.
-  const mayBeRequested = subject.history[0]?.f === "txn";
-  const isHarmless = mayBeRequested || knewReplacedValue(replacement) ||
-    equalsReplaced(write.value);
+/** In lww-kv, the last-write-wins store, a `cas` can match an outdated value. */
+function explainCas(
+  replacement: Replacement,
+  subject: Subject,
+): Overwrite | undefined {
+  const { write, replaced } = replacement;
+  const seen = write.request.body["from"];
+  if (areEquivalent(seen, replaced.value, subject)) return undefined;
+  return { ...toOverwrite(replacement), seen };
+}
+
+/** Returns an overwrite if a write without a read has lost data. */
+function explainBlindWrite(
+  replacement: Replacement,
+  subject: Subject,
+): Overwrite | undefined {
+  // A transaction may ask for a write without a read.
+  if (subject.table.dataKind === "transactions") return undefined;
+  const { write, replaced } = replacement;
+  const isHarmless = knewReplacedValue(replacement) ||
+    areEquivalent(write.value, replaced.value, subject) ||
+    mayBeMirror(replacement, subject);
   return isHarmless ? undefined : toOverwrite(replacement);
 }
 
@@ -227,7 +248,7 @@ function findOutdatedRead(
   if (lastRead === undefined || crash) return undefined;
   if (lastRead.reply.arrivedMs > write.request.sentMs) return undefined;
   if (areEquivalent(lastRead.value, replaced.value, subject)) return undefined;
-  const additions = findPendingAdditions(lastRead, subject.history);
+  const additions = findPendingAdditions(lastRead, subject.table);
   if (!isDuringAny(write, additions)) return undefined;
   const hasBackgroundUse = allAccesses.some((access) =>
     access.storeKey === write.storeKey && !isDuringAny(access, subject.history)
@@ -269,22 +290,6 @@ function storesCollection({ value }: Access): boolean {
   return isCollection(decode(value));
 }
 
-/**
- * Whether the node wrote the key without reading it first. A `cas` is never
- * blind, because it names the value that it expects.
- */
-function isBlindWrite({ messages }: Overwrite): boolean {
-  const [write, _replacedWrite, readReply] = messages;
-  return write.body.type !== "cas" && readReply === undefined;
-}
-
-function chooseRemedy(cause: Overwrite): Remedy | undefined {
-  const [{ dest, body }] = cause.messages;
-  if (dest === "lww-kv") return { kind: "use-lin-kv" };
-  if (body.type === "write" && !isBlindWrite(cause)) return { kind: "use-cas" };
-  return undefined;
-}
-
 function toOverwrite({ write, replaced, crash }: Replacement): Overwrite {
   return {
     kind: "overwrite",
@@ -293,6 +298,9 @@ function toOverwrite({ write, replaced, crash }: Replacement): Overwrite {
     messages: [write.request, replaced.request],
     latest: toStoredVersion(replaced),
     crash,
+    remedy: write.request.dest === "lww-kv"
+      ? { kind: "use-lin-kv" }
+      : undefined,
   };
 }
 
@@ -303,5 +311,10 @@ function toOverwriteAfterRead(
   const cause = toOverwrite(replacement);
   const [write, replacedWrite] = cause.messages;
   const seen = readReply.body["value"];
-  return { ...cause, seen, messages: [write, replacedWrite, readReply] };
+  return {
+    ...cause,
+    seen,
+    messages: [write, replacedWrite, readReply],
+    remedy: cause.remedy ?? { kind: "use-cas" },
+  };
 }

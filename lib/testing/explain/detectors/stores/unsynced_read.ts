@@ -19,7 +19,8 @@ export function findUnsyncedRead(
   { problem, history, table }: Subject,
 ): UnsyncedRead | undefined {
   const hasPassed = problem.kind === undefined;
-  if (!hasPassed || !table.internalIds.has("seq-kv")) return undefined;
+  if (!hasPassed || table.dataKind !== "counter") return undefined;
+  if (!table.internalIds.has("seq-kv")) return undefined;
   const accesses = replayStores(table);
   for (const read of history.filter(isFinalRead)) {
     const ownAccesses = accesses.filter((access) =>
@@ -29,7 +30,7 @@ export function findUnsyncedRead(
       request.body.type !== "read"
     );
     if (hasTriedToWrite) continue;
-    const riskyRead = selectCounterAccesses(accesses, read, history)
+    const riskyRead = selectCounterAccesses(accesses, read, table)
       .find((access) =>
         ownAccesses.includes(access) && followsOtherWriter(access)
       );
