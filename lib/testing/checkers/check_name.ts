@@ -1,7 +1,6 @@
 /**
- * The names of the built-in checks. Explanations depend on these names, so the
- * compiler must notice if one changes. A user's own check may have any name,
- * which is why `Finding.check` is a plain string.
+ * The names of the built-in checks that explanations may ask for. A check may
+ * have any other name: add it here only if an explanation depends on it.
  */
 import type { Anomaly } from "./consistency.ts";
 

@@ -3,7 +3,6 @@ import { canonical } from "../../util/canonical.ts";
 import { parseUnsafeInteger } from "../../util/exact_json.ts";
 import type { Facts, FindingKind } from "./facts.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
-import type { CheckName } from "./check_name.ts";
 
 /** The maximum number of problems that a check lists. */
 export const MAX_LISTED = 5;
@@ -73,7 +72,7 @@ export function splitByShape<Valid extends HistoryEntry>(
 
 /** Returns the failures of a check, or a pass with `passText` if it found no problem. */
 export function toFindings(
-  check: CheckName,
+  check: string,
   problems: readonly Problem[],
   passText: string,
 ): Finding[] {
@@ -86,7 +85,7 @@ export function toFindings(
  * further problems are summarized in a last failure, "and N more".
  */
 export function toFailures(
-  check: CheckName,
+  check: string,
   problems: readonly Problem[],
 ): Finding[] {
   const outcome = "fail";
@@ -101,7 +100,7 @@ export function toFailures(
 
 /** Returns the finding of a check that could neither pass nor fail. */
 export function undecided(
-  check: CheckName,
+  check: string,
   text: string,
   kind: FindingKind = "unchecked",
 ): Finding {

@@ -6,7 +6,6 @@ import { canonical } from "../../util/canonical.ts";
 import { type Problem, problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import { confirmedByProcess } from "./incarnations.ts";
-import type { CheckName } from "./check_name.ts";
 
 /** Options of `checkSet` and `checkCounter`. */
 export interface ReadOptions {
@@ -65,7 +64,7 @@ export function describeRead({ final, node, index }: HistoryEntry): string {
 }
 
 /** Returns the finding for a history without a successful final read. */
-export function noFinalRead(check: CheckName): Finding[] {
+export function noFinalRead(check: string): Finding[] {
   return [undecided(check, "no final read succeeded", "no-final-read")];
 }
 
