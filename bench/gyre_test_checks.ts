@@ -13,6 +13,7 @@ import type { Finding } from "../lib/testing/checkers/history.ts";
 import { maelstromServices } from "../lib/testing/maelstrom/services.ts";
 import {
   createWorkload,
+  isGyreOnlyWorkload,
   WORKLOAD_NAMES,
 } from "../lib/testing/maelstrom/workloads.ts";
 import { diagnose, type Diagnosed } from "../lib/tools/diagnosis/diagnose.ts";
@@ -275,8 +276,8 @@ const [only, ...others] = positionals;
 if (only !== undefined && others.length === 0) {
   await run(only, Number(values.operations), Number(values.lost), values.split);
 } else {
-  // The cluster above doesn't implement the callback exercise.
-  const all = WORKLOAD_NAMES.filter((name) => name !== "callbacks");
+  // The cluster above implements only Maelstrom's workloads.
+  const all = WORKLOAD_NAMES.filter((name) => !isGyreOnlyWorkload(name));
   for (const name of only === undefined ? all : positionals) {
     const args = ["run", "-A", import.meta.filename!, name];
     await new Deno.Command(Deno.execPath(), {

@@ -33,7 +33,11 @@ function generateRequests(name: string): SendBody[] {
 test(`${PATH} is current`, () => assertCurrent(PATH, requestsPage()));
 
 Deno.test("the reference describes every workload", () => {
-  assertEquals(Object.keys(DESCRIPTIONS).sort(), WORKLOAD_NAMES.toSorted());
+  assertEquals(
+    Object.keys(DESCRIPTIONS).sort(),
+    WORKLOAD_NAMES.toSorted(),
+    "Describe each workload in tests/docs/workload_descriptions.ts",
+  );
 });
 
 Deno.test("clients send exactly the described requests, with the described fields", () => {

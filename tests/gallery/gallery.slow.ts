@@ -99,8 +99,12 @@ test({
       if (!checked.has(played)) assertProperties(played);
       for (const { results } of played.runs) missing.delete(results.workload);
     }
+    assertEquals(
+      [...missing],
+      [],
+      "Add a faulty node for each of these workloads to tests/gallery/entries/",
+    );
     assertEquals([
-      ...missing,
       ...KINDS_OF_ENTRIES.filter((kind) => !reached.has(kind)),
       ...[...hasMatched.keys()].filter((pattern) => !hasMatched.get(pattern)),
     ], []);

@@ -18,8 +18,13 @@ import {
 import { create } from "../../support/maelstrom/workloads.ts";
 import { historyOf, type Step } from "../../support/checkers/history.ts";
 
+/** The workloads whose traits follow Maelstrom or the callback exercise. Any other may choose its own. */
+const PRESCRIBED = WORKLOAD_NAMES.filter((name) =>
+  !isGyreOnlyWorkload(name) || name === "callbacks"
+);
+
 function namesWith(hasTrait: (workload: TestWorkload) => unknown): string[] {
-  return WORKLOAD_NAMES.filter((name) => hasTrait(create(name)));
+  return PRESCRIBED.filter((name) => hasTrait(create(name)));
 }
 
 const KEEP_ALL_CLIENTS = [
@@ -28,6 +33,25 @@ const KEEP_ALL_CLIENTS = [
   "txn-rw-register",
   "unique-ids",
 ];
+
+Deno.test("workloads: each is one of Maelstrom's, or marked as Gyre's own", () => {
+  assertEquals(
+    WORKLOAD_NAMES.filter((name) => !isGyreOnlyWorkload(name)),
+    [
+      "broadcast",
+      "echo",
+      "g-counter",
+      "g-set",
+      "kafka",
+      "lin-kv",
+      "pn-counter",
+      "txn-list-append",
+      "txn-rw-register",
+      "unique-ids",
+    ],
+    "Set isGyreOnly in lib/testing/maelstrom/workloads.ts for a workload that Maelstrom lacks",
+  );
+});
 
 Deno.test("workloads: each trait belongs to the right workloads", () => {
   assertEquals(namesWith(usesClient), ["kafka", "lin-kv"]);
@@ -51,7 +75,7 @@ Deno.test("workloads: each trait belongs to the right workloads", () => {
     "g-set",
     "txn-rw-register",
   ]);
-  assertEquals([...WORKLOAD_NAMES, "other"].filter(isGyreOnlyWorkload), [
+  assertEquals([...PRESCRIBED, "other"].filter(isGyreOnlyWorkload), [
     "callbacks",
   ]);
   assertEquals(WORKLOADS["lin-kv"]?.expectedErrors, [20, 22]);

@@ -4,9 +4,10 @@ import { WORKLOAD_NAMES } from "../../../lib/testing/maelstrom/workloads.ts";
 import { TestRun } from "../../../lib/tools/runner/run.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { byForm, seed as firstSeed } from "../../support/form.ts";
+import { create } from "../../support/maelstrom/workloads.ts";
 import { testCommand } from "../../support/test_command.ts";
 import { fakeMachine } from "../../support/runner/fake_machine.ts";
-import { type Fate, sloppyNode } from "./sloppy_nodes.ts";
+import { type Fate, hasSloppyNode, sloppyNode } from "./sloppy_nodes.ts";
 
 const SEEDS = byForm(100, 2000);
 /** The search ends early after this many proofs and a valid run. */
@@ -25,8 +26,6 @@ const VARIANTS: Record<string, string[]> = {
   "txn-rw-register": MODELS,
   "unique-ids": ["", "--availability total", "--availability 0.7"],
 };
-/** These are checked only at their end. */
-const NEVER_PROVEN = ["broadcast", "g-counter", "g-set", "pn-counter"];
 
 /** Runs with the same seed are the same until the cut. Without a fate, the run ends there. */
 async function outcomeOf(line: string, seed: number, fate?: Fate) {
@@ -51,10 +50,17 @@ async function outcomeOf(line: string, seed: number, fate?: Fate) {
 }
 
 for (const workload of WORKLOAD_NAMES) {
+  const { checksOnlyFinalReads = false } = create(workload);
+  // The start of such a run has no final read, so a node for it is optional.
+  if (checksOnlyFinalReads && !hasSloppyNode(workload)) continue;
   for (const variant of VARIANTS[workload] ?? [""]) {
     const line =
       `-w ${workload} --nodes n1 --concurrency 4 --rate 100 --time-limit 0.5 --recovery-time 0.1 ${variant}`;
     Deno.test(`no continuation is valid after a proven failure: ${workload} ${variant}`, async () => {
+      assert(
+        hasSloppyNode(workload),
+        `Add a node for ${workload} to HANDLERS in tests/tools/runner/sloppy_nodes.ts`,
+      );
       let [proven, valid] = [0, 0];
       for (let seed = firstSeed; seed < firstSeed + SEEDS; seed++) {
         if (proven >= ENOUGH_PROOFS && valid > 0) break;
@@ -76,7 +82,11 @@ for (const workload of WORKLOAD_NAMES) {
         }
       }
       assert(valid > 0, "no run was valid");
-      assertEquals(proven === 0, NEVER_PROVEN.includes(workload));
+      assertEquals(
+        proven === 0,
+        checksOnlyFinalReads,
+        "only a workload with checksOnlyFinalReads may never stop early",
+      );
     });
   }
 }

@@ -119,6 +119,10 @@ const HANDLERS: Record<string, (means: Means) => Handler> = {
   },
 };
 
+export function hasSloppyNode(workload: string): boolean {
+  return Object.hasOwn(HANDLERS, workload);
+}
+
 /** @param describeFate Returns the fate of a reply, if it isn't left to chance. */
 export function sloppyNode(
   workload: string,
