@@ -164,10 +164,11 @@ export interface Workload {
    */
   checkStored?(history: readonly HistoryEntry[]): Finding[];
   /**
-   * The kind of data, which selects the explanations of a failure. Set it only
-   * if the operations are those of a built-in workload. If it is absent, a
-   * built-in checker such as `checkSet` implies its own kind. Any other workload
-   * gets only the explanations that hold for all data.
+   * The kind of data, which selects the explanations of a failure: "set",
+   * "counter", "registers", "logs", "transactions", "ids" or "callbacks". Set it
+   * only if the operations are those of the built-in workload of that kind. If
+   * it is absent, a built-in checker such as `checkSet` implies its own kind. Any
+   * other workload gets only the explanations that hold for all data.
    */
   dataKind?: DataKind;
 }

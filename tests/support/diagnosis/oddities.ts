@@ -1,4 +1,5 @@
 /** Adds events to a run that have no effect on any reply, and checks that its causes stay the same. */
+import { findCheckedKind } from "../../../lib/testing/checkers/checked_kind.ts";
 import { assertEquals } from "@std/assert";
 import { ALL_RULES } from "../../../lib/testing/explain/causes/programs.ts";
 import { findCauses } from "../../../lib/testing/explain/causes/rules.ts";
@@ -109,7 +110,8 @@ export function causeLines(causes: readonly AnyCause[]) {
 /** Returns the lines that claim a cause or give a fix. Facts, such as counts of all messages, may change. */
 function claimsOn(run: ExplainedRun): string[] {
   const { trace, history, findings, isTruncated } = run;
-  const table = new MessageTable(trace, { history });
+  const dataKind = run.dataKind ?? findCheckedKind(findings, history);
+  const table = new MessageTable(trace, { history, dataKind });
   const subject = createSubject(table, findings, { isTruncated });
   return causeLines(findCauses(ALL_RULES, subject))
     .filter((line) => /^(Cause| {2}Fix): /.test(line))
@@ -127,10 +129,15 @@ export function assertSameCauses(
 }
 
 export function assertSameCausesOfTest(result: TestResult): void {
-  const { history, messages, causedFaults, pipeEvents } = result;
+  const { history, dataKind, messages, causedFaults, pipeEvents } = result;
   // The start of a storm is enough, and much faster.
   const trace = toTraceEvents(messages.slice(0, 2000), causedFaults).concat(
     pipeEvents,
   );
-  assertSameCauses({ findings: listProblems(result), history, trace });
+  assertSameCauses({
+    findings: listProblems(result),
+    history,
+    trace,
+    dataKind,
+  });
 }

@@ -31,7 +31,8 @@ export function resultOfRun(
   run: Run,
   changes: Partial<TestResult> = {},
 ): TestResult {
-  const messages = run.table().messages.map(
+  const table = run.table();
+  const messages = table.messages.map(
     ({ src, dest, body, sentMs, arrivedMs, lost }) => {
       const line = JSON.stringify({ src, dest, body });
       const sent: SentMessage = {
@@ -59,6 +60,7 @@ export function resultOfRun(
       request: { type: entry.f },
       ...entry,
     })),
+    dataKind: table.dataKind,
     messages,
     messageCount: messages.length,
     messagesBetweenNodes: messages.filter(isInternal).length,

@@ -254,7 +254,7 @@ export function playRaft(
   mistake?: Mistake,
 ): MessageTable {
   const random = new Random(seed, "schedule");
-  const table = new MessageTable();
+  const table = new MessageTable([], { dataKind: "registers" });
   const inFlight: { m: number; src: string; dest: string; message: Message }[] =
     [];
   let nowMs = 0;

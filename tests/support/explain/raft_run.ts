@@ -96,6 +96,7 @@ export type RaftScript = (run: RaftRun) => unknown;
 /** Returns a new run with some steps. */
 export function playScript(script: RaftScript): RaftRun {
   const run = new RaftRun();
+  run.dataKind = "registers";
   script(run);
   return run;
 }

@@ -1,5 +1,7 @@
 /** Writes the trace and the history of a small run by hand. */
+import { scriptedKind } from "./scripted_kind.ts";
 import { assert } from "@std/assert";
+import type { DataKind } from "../../../lib/testing/checkers/data_kind.ts";
 import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
 import { ALL_RULES } from "../../../lib/testing/explain/causes/programs.ts";
 import type { RuleBlame } from "../../../lib/testing/explain/causes/rule.ts";
@@ -28,6 +30,8 @@ export const LOST: Delivery = { lost: "partition" };
 /** A run whose clock moves only when it is told to, and by 1 ms after each operation. */
 export class Run {
   readonly history: HistoryEntry[] = [];
+  /** The kind of data. By default, the operations decide. */
+  dataKind: DataKind | undefined;
   readonly #events: TraceEvent[] = [];
   #nowMs = 0;
   #messageCount = 0;
@@ -133,7 +137,8 @@ export class Run {
   }
 
   table(facts: RunFacts = {}): MessageTable {
-    return new MessageTable(this.trace(), { history: this.history, ...facts });
+    const { history, dataKind = scriptedKind(history) } = this;
+    return new MessageTable(this.trace(), { history, dataKind, ...facts });
   }
 
   /** By default, the last operation has a wrong result. */

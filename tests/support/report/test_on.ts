@@ -35,6 +35,7 @@ export function testOn(
     warnings: {},
     pipeEvents: [],
     history,
+    dataKind: workload.dataKind,
     messages: [],
     messageCount: 0,
     messagesBetweenNodes: 0,

@@ -1,4 +1,5 @@
 /** Made-up parts of a test's record. */
+import { scriptedKind } from "../explain/scripted_kind.ts";
 import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
 import type { CausedFault } from "../../../lib/tools/runner/nemesis.ts";
 import type { SentMessage } from "../../../lib/tools/runner/network.ts";
@@ -69,7 +70,8 @@ export function messageOf(
 }
 
 export function resultOf(changes: Partial<TestResult> = {}): TestResult {
-  return { ...EMPTY_RESULT, outcome: "valid", ...changes };
+  const dataKind = scriptedKind(changes.history ?? []);
+  return { ...EMPTY_RESULT, outcome: "valid", dataKind, ...changes };
 }
 
 const optionsByLine = new Map<string, TestOptions>();

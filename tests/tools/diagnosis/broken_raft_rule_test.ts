@@ -58,17 +58,18 @@ Deno.test("a broken rule of Raft explains neither wrong output nor an earlier er
   assertEquals(labelWith(errorAt(1000)), "Cause");
 });
 
+const REGISTERS = { dataKind: "registers" } as const;
+
 Deno.test("the messages of other nodes, and of Gyre's own Raft, are not even parsed", () => {
   const ownRaft = '{"from":"n1/k3x9","prevLogTerm":0';
   for (const unfinishedJson of ['{"type":"gossip"', ownRaft]) {
-    assertEquals(findBrokenRuleInTrace([unfinishedJson], []), undefined);
+    assertEquals(findBrokenRuleInTrace([unfinishedJson], REGISTERS), undefined);
   }
 });
 
 Deno.test("a simulation's trace shows a broken rule, unless its workload needs no Raft", () => {
   const run = playScript(splitTerm);
   const lines = run.trace().map((event) => JSON.stringify(event));
-  assertEquals(findBrokenRuleInTrace(lines, [])?.kind, "two-leaders");
-  const addition = run.operation({ f: "add" });
-  assertEquals(findBrokenRuleInTrace(lines, [addition]), undefined);
+  assertEquals(findBrokenRuleInTrace(lines, REGISTERS)?.kind, "two-leaders");
+  assertEquals(findBrokenRuleInTrace(lines, { dataKind: "set" }), undefined);
 });

@@ -72,7 +72,10 @@ Deno.test("a conflict without a second operation says what no client had stored"
   const describe = (step: Step) =>
     tell(
       collectFacts(
-        play((run) => run.operation({ key: 1, ...step })).subject({
+        play((run) => {
+          run.dataKind = "registers";
+          run.operation({ key: 1, ...step });
+        }).subject({
           kind: "not-linearizable",
         }),
       ),

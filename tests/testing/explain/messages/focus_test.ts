@@ -26,7 +26,9 @@ Deno.test("only a disagreement about a key has writers", () => {
       run.subject({ kind: "disagreement", values: [2, 1], ...problem }),
     )
       .map(({ f }) => f);
-  assertEquals(find({ keys: [9] }), ["txn", "send"]);
+  run.dataKind = "transactions";
+  assertEquals(find({ keys: [9] }), ["txn"]);
+  run.dataKind = "logs";
   assertEquals(find({ keys: [9], values: [0, 1] }), ["send"]);
   assertEquals(find({ keys: [9], kind: "duplicate" }), []);
   assertEquals(find({}), []);

@@ -24,17 +24,16 @@ const findFields = (script: Script, facts?: RunFacts) =>
 const readAtN1 = (run: Run, result: number[]) =>
   run.operation({ f: "read", node: "n1", result });
 
-Deno.test("values come from clients' requests, or from the history if reads return lists", () => {
+Deno.test("values come from clients' requests, or from the history of a set", () => {
   const run = new Run().broadcast("a", "b", "a");
   run.send("c9", "n0", { element: "c" });
   run.send("n0", "n1", { element: "d" });
   run.operation({ f: "add", value: "e" });
-  run.operation({ f: "read", result: 1 });
-  run.operation({ f: "poll", value: "d", result: [] });
+  run.dataKind = "counter";
   const listRanks = () =>
     [..."abcde"].map((value) => new AddedValues(run.table()).rankOf(value));
   assertEquals(listRanks(), [0, 1, 3, undefined, undefined]);
-  run.operation({ f: "read", result: [] });
+  run.dataKind = "set";
   assertEquals(listRanks(), [0, 1, 3, undefined, 4]);
   assert(!run.table().values.has(undefined));
 });

@@ -1,4 +1,5 @@
 /** The expected and the found part of problems that the gallery doesn't have. */
+import { scriptedKind } from "../../../support/explain/scripted_kind.ts";
 import { assertEquals } from "@std/assert";
 import { checkCounter } from "../../../../lib/testing/checkers/counter.ts";
 import type {
@@ -121,6 +122,7 @@ for (const [name, [check, steps, wanted]] of Object.entries(CASES)) {
     const contrast = findContrast(
       check(history).find(({ outcome }) => outcome === "fail")!,
       history,
+      scriptedKind(history),
     );
     const parts = contrast &&
       [

@@ -1,4 +1,5 @@
 /** The rows "expected" and "found" for a reply that a few operations prove wrong. */
+import { scriptedKind } from "../../../support/explain/scripted_kind.ts";
 import { assertEquals } from "@std/assert";
 import { checkRegisters } from "../../../../lib/testing/checkers/linearizability.ts";
 import { checkListAppend } from "../../../../lib/testing/checkers/list_append.ts";
@@ -39,7 +40,7 @@ function contrastOf(steps: readonly Step[]) {
     ? checkListAppend(history)
     : checkRegisters(history, undefined, { checkRefusals: true });
   const failure = findings.find(({ outcome }) => outcome === "fail");
-  return findContrast(failure!, history)!;
+  return findContrast(failure!, history, scriptedKind(history))!;
 }
 
 function rowsOf(...steps: Step[]): string {

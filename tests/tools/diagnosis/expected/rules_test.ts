@@ -1,4 +1,5 @@
 /** The words of the rules that contrast an expected reply with the found one. */
+import { scriptedKind } from "../../../support/explain/scripted_kind.ts";
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../../../lib/testing/checkers/history.ts";
 import { findContrast } from "../../../../lib/tools/diagnosis/expected/contrast.ts";
@@ -14,6 +15,7 @@ function contrastIn(steps: Step[], facts: Partial<Finding>) {
       ...facts,
     }),
     history,
+    scriptedKind(history),
   );
 }
 

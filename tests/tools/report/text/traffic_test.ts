@@ -238,9 +238,7 @@ Deno.test("the ends of ranges don't count as values", async () => {
 Deno.test("a run whose messages were cut off has figures for its start, and no routes", async () => {
   const { result } = await testProgram(SMALL, star(PLAIN));
   const messages = result.messages.filter(({ sentUs }) => sentUs < 1.5e6);
-  const traffic = analyseTraffic({ ...result, messages }, ["n0", "n1", "n2"], {
-    isSet: true,
-  });
+  const traffic = analyseTraffic({ ...result, messages }, ["n0", "n1", "n2"]);
   assertEquals(traffic.untilMs, messages.at(-1)!.sentUs / 1000);
   assert(traffic.operations! < result.history.length * 0.85);
   assertEquals([traffic.hasValues, traffic.slowest], [true, undefined]);
@@ -307,6 +305,6 @@ Deno.test("errors from other nodes count as failed requests", async () => {
     { src: "n1", dest: "n0", body: { type: "error", in_reply_to: 1 } },
   ].map((one) => ({ ...one, sentUs: 0, line: JSON.stringify(one) }));
   const run = { ...result, messages, messageCount: 2 };
-  const { types } = analyseTraffic(run, options.nodeIds, { isSet: false });
+  const { types } = analyseTraffic(run, options.nodeIds);
   assertEquals(types[0], { type: "tell", count: 1, failed: 1 });
 });

@@ -141,7 +141,8 @@ const HARMLESS: Record<string, RaftScript> = {
     run.elect("n2", "n1", 2);
   },
   "another workload"(run) {
-    run.elect("n0", "n1", 1).lead("n2", 1).operation({ f: "add" });
+    run.elect("n0", "n1", 1).lead("n2", 1);
+    run.dataKind = "set";
   },
 };
 

@@ -75,7 +75,12 @@ Deno.test("an access belongs to an operation only if the store answered in time"
     [0, 1],
   );
   assertEquals(
-    accesses.flatMap((access) => findPendingAdditions(access, operations)),
+    accesses.flatMap((access) =>
+      findPendingAdditions(
+        access,
+        run.table({ history: operations, dataKind: "counter" }),
+      )
+    ),
     operations.slice(1),
   );
 });

@@ -21,7 +21,7 @@ function findKeys(
   const accesses = selectCounterAccesses(
     replayStores(run.table()),
     read,
-    run.history,
+    run.table(),
   );
   return [...new Set(accesses.map(({ request }) => request.body["key"]))]
     .sort();

@@ -15,7 +15,9 @@ function find(
   problem: object = { check: "counter" },
   store?: string,
 ): Overwrite | undefined {
-  const subject = playOnKey(script, store).subject(problem);
+  const run = playOnKey(script, store);
+  if (run.history.length === 0) run.dataKind = "counter";
+  const subject = run.subject(problem);
   const accesses = replayStores(subject.table);
   return findOverwrite(accesses, accesses, subject);
 }
