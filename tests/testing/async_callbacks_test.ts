@@ -46,7 +46,7 @@ function storingNode(node: AnyNode): void {
 
 type WorkloadMethod = Exclude<
   keyof Workload,
-  "replies" | "keepsClients" | "repeatsFinal"
+  "replies" | "keepsClients" | "repeatsFinal" | "dataKind"
 >;
 
 /** The further options with which a simulation calls each method. */
