@@ -16,6 +16,7 @@ const root = fileURLToPath(new URL("../", import.meta.url));
 const CONTENTS = [
   "README.md",
   "CONTRIBUTING.md",
+  "contributing",
   "LICENSE",
   "docs",
   "lib/util/README.md",
