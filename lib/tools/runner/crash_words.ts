@@ -58,7 +58,8 @@ export function crashFailureText(
   if (!isNonEmpty(lastInputs) || isEarlyEnd) return crash;
   const inputs = describeLongInput(lastInputs, text) ??
     describeLastInputs(lastInputs);
-  return `${crash}. ${inputs}`;
+  // An error's own text may end with a full stop.
+  return `${crash.replace(/\.$/, "")}. ${inputs}`;
 }
 
 /** Gives the length of an input, if that explains the error. */

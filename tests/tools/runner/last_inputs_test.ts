@@ -59,3 +59,11 @@ Deno.test("a line that is too long for Go's scanner is named, also if another in
   );
   assertStringIncludes(describe("panic"), "Its last 2 inputs");
 });
+
+Deno.test("an error that ends with a full stop gets no second one", () => {
+  const crash = { node: "n0", atMs: 0, how: "crashed", lastInputs: ["a"] };
+  assertEquals(
+    crashFailureText({ ...crash, text: "died at line 2." }),
+    crashFailureText({ ...crash, text: "died at line 2" }),
+  );
+});
