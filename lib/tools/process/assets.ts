@@ -36,6 +36,7 @@ export const PACKAGE_CONTENTS: readonly string[] = [
   "templates",
   "README.md",
   "CONTRIBUTING.md",
+  "contributing",
   "LICENSE",
   "bench/README.md",
   "bench/results",
