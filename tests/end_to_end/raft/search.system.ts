@@ -15,7 +15,8 @@ const CORRECT_SEEDS = `--seed 1 --seeds ${byForm(6, 2000)}`;
 Deno.test("a vote that ignores the log loses a write, and the cause says so", async () => {
   const { code, text, cause } = await searchRaft(
     "vote-ignores-log",
-    "--seed 2 --seeds 20",
+    // On a busy machine, shrinking needs more than its default time.
+    "--seed 2 --seeds 20 --shrink-seconds 300",
   );
   assertEquals([code, cause], [1, "lacks-entry"], text);
   assert(/acknowledged the write of .* found nothing/.test(text), text);

@@ -1,13 +1,17 @@
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../../../lib/testing/checkers/history.ts";
 import {
+  pnCounterWorkload,
   Simulation,
   type SimulationResult,
 } from "../../../../lib/testing/sim/mod.ts";
 import { plan } from "../../../../lib/tools/search/nodes/plan.ts";
 import { Recording } from "../../../../lib/tools/search/nodes/recording.ts";
 import { toSeedResult } from "../../../../lib/tools/search/nodes/tables.ts";
-import { toTestResult } from "../../../../lib/tools/search/nodes/test_result.ts";
+import {
+  findDataKind,
+  toTestResult,
+} from "../../../../lib/tools/search/nodes/test_result.ts";
 import { historyOf } from "../../../support/runner/records.ts";
 
 const OPTIONS = { seed: 1, setUp() {} };
@@ -176,4 +180,17 @@ Deno.test("a recording splits log entries into lines, keeps the user's frames, a
     text: "c\n  at d",
     stack: [],
   });
+});
+
+Deno.test("a simulation has the kind of data that its workload declares, or else that of its built-in checker", () => {
+  const kindOf = (check: string, options = {}) => {
+    const findings = [{ check, outcome: "pass", text: "" }];
+    const result = { findings, history: [] } as unknown as SimulationResult;
+    return findDataKind(result, { ...OPTIONS, ...options });
+  };
+  assertEquals(kindOf("set", { workload: pnCounterWorkload }), "counter");
+  assertEquals(kindOf("set", { workload: () => pnCounterWorkload }), "counter");
+  assertEquals(kindOf("set"), "set");
+  assertEquals(kindOf("unique-ids"), "ids");
+  assertEquals(kindOf("mine"), undefined);
 });
