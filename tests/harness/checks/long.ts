@@ -86,7 +86,7 @@ export const LONG: Checks = {
     does:
       "whether a failure quotes the changed line of mutants in Python and Go",
     details:
-      "The first screen must quote that line for two in three failing mutants. deno task bench quotes prints the percentages, and the mutants whose line wasn't quoted.",
+      "The output must quote that line for nine in ten failing mutants. deno task bench quotes prints the percentages, and the mutants whose line wasn't quoted.",
     full: tests("end_to_end/mutants/quotes.system"),
     isLong: true,
     reuses: BINARY,
