@@ -6,7 +6,7 @@ import {
 } from "../../messages/message.ts";
 import type { LostEntry } from "../cause.ts";
 import { findMinority, toMinority } from "./election_rules.ts";
-import { endOf, type Position, type Vote } from "./events.ts";
+import { endOf, type Position, type RaftEvents, type Vote } from "./events.ts";
 import type { LeaderLog } from "./leader_logs.ts";
 import type { LogFacts } from "./log_facts.ts";
 import { type Commit, lastMessageOf, type Loss } from "./lost_entries.ts";
@@ -63,9 +63,10 @@ function chooseAnnouncement({ log, append: first }: Commit): TracedMessage {
 
 /** Finds out whether the entry should not have been committed. */
 function explainCommit(
-  { entry, log, append: { message } }: Commit,
+  commit: Commit,
   { events, deliveries, table }: LogFacts,
 ): Explanation | undefined {
+  const { entry, log, append: { message } } = commit;
   // A leader may only repeat the commit index of an earlier one.
   if ((log.takeover.commit ?? -Infinity) >= entry.index) return undefined;
 
@@ -73,7 +74,9 @@ function explainCommit(
     node === log.node || deliveries.mayHave(node, entry, message)
   );
   const copies = toMinority(holders.length, events.nodeCount);
-  if (copies) {
+  // A follower may confirm an entry that it lacks. That is not the leader's mistake.
+  const counted = new Set([...holders, ...listConfirmers(commit, events)]);
+  if (copies && toMinority(counted.size, events.nodeCount)) {
     const reason = { kind: "few-copies", copies } as const;
     return { reason, messages: [message], remedy: { kind: "count-copies" } };
   }
@@ -84,6 +87,19 @@ function explainCommit(
     messages: [message],
     remedy: { kind: "commit-own-term" },
   };
+}
+
+/** Returns the followers whose success had told the leader, before its commit, that they have the entry. */
+function listConfirmers(
+  { entry, log, append: announcement }: Commit,
+  { successes }: RaftEvents,
+): string[] {
+  return successes
+    .filter(({ message, append }) =>
+      append.term === log.term && endOf(append) >= entry.index &&
+      arrivedBeforeSending(message, announcement.message)
+    )
+    .map(({ message }) => message.src);
 }
 
 function highestCommitOf({ appends }: LeaderLog): number {

@@ -64,6 +64,12 @@ Deno.test("a mistake never gets the fix of another one", () => {
   }
 });
 
+Deno.test("a leader is not told to count copies if a majority has confirmed the entry", () => {
+  // In this run, a follower confirms an entry that never reached it.
+  const found = checkRandomRun(105323909, asItIs, "ignores the previous term");
+  assertEquals([found?.kind, found?.remedy], ["replaced-entry", undefined]);
+});
+
 Deno.test("each mistake is found in every spelling, with and without ids", () => {
   // Random runs rarely reach figure 8, so `breaches.ts` has a script for it.
   for (const mistake of MISTAKES.filter((one) => one !== "commits old terms")) {
