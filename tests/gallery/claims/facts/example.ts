@@ -153,6 +153,14 @@ export const EXAMPLES = {
               length === 1 && input.includes(`"src":"${src}"`)
             ),
       ),
+      says(
+        "{node}'s final read contains {value}, but {node2}'s doesn't",
+        (run, { node2 }) => {
+          const examples = examplesOf(run);
+          return examples.some(({ dest }) => dest === node2) &&
+            areInTimeline(examples, run) && leadsSource(examples, run);
+        },
+      ),
       ...PROOF_HEADLINES,
       // Any other headline may name operations and nodes, in any words.
       says("{headline}", (run, { headline }) => {
