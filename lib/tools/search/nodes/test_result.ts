@@ -97,7 +97,7 @@ export function findDataKind(
   { findings, history }: SimulationResult,
   { workload }: SimulationOptions,
 ): DataKind | undefined {
-  const declared = workload && resolveWorkload(workload).dataKind;
+  const declared = workload ? resolveWorkload(workload).dataKind : undefined;
   return declared ?? findCheckedKind(findings, history);
 }
 
