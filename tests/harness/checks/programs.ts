@@ -27,7 +27,10 @@ export const EACH_LANGUAGE: Checks = {
       "tools/languages/go/*.system",
       "tools/leaks/*.system",
       "tools/process/**/*.system",
-      "tools/search/**/*.system",
+      "tools/search/*.system",
+      "tools/search/programs/overtaken.system",
+      "tools/search/programs/threads.system",
+      "tools/search/real_time/*.system",
     ),
     short: tests(
       "tools/process/native/calls.system",
@@ -40,6 +43,13 @@ export const EACH_LANGUAGE: Checks = {
       "tools/search/programs/python_races.system",
     ),
     reuses: BINARY,
+  },
+  "python-races": {
+    does: "whether gyre sim names the line of each kind of race in Python",
+    full: tests("tools/search/programs/python_races.system"),
+    reuses: BINARY,
+    coveredBy:
+      "the short form of the check virtual, which has one of the races",
   },
 };
 
