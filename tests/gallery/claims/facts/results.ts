@@ -363,6 +363,16 @@ export const RESULTS = {
         },
       ),
       says(
+        'Maelstrom\'s checker crashes because polls returned the key "{key}", but never with a message: leave out keys without messages',
+        (run, { key }) => {
+          const batches = operations(run, "poll").filter(isOk)
+            .map(({ reply }) => Object(reply?.body.msgs)[key])
+            .filter(Array.isArray);
+          return batches.length > 0 &&
+            batches.every(({ length }) => length === 0);
+        },
+      ),
+      says(
         "operation {op}, a read of {node}, returned {count}, but {node} had returned {count2} in operation {op2}",
         (run, { op, node, count, count2, op2 }) => {
           const later = operation(run, op);
