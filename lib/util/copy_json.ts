@@ -1,4 +1,5 @@
 /** Copies values as a message between nodes would. */
+import { toJson } from "./to_json.ts";
 
 /** Deeper values take the slow way, which detects cycles and needs less of the stack. */
 const MAX_PLAIN_DEPTH = 100;
@@ -7,19 +8,16 @@ const NOT_PLAIN = Symbol("not plain");
 
 /**
  * Returns a value as the receiver of a message would see it: a deep copy in which
- * a `Date` is a string, `NaN` is `null`, and fields that are `undefined` are
- * missing. A value that JSON omits, such as a function, becomes `undefined`.
+ * a `Date` is a string, and fields that are `undefined` are missing.
+ * A value that JSON omits, such as a function, becomes `undefined`.
  *
- * @param stringify Converts a value that is not plain JSON already.
- * @throws {TypeError} The value contains a cycle or a bigint.
+ * @param name Names the value in errors.
+ * @throws {TypeError} JSON can't represent the value: see {@linkcode toJson}.
  */
-export function copyJson<T>(
-  value: T,
-  stringify: (value: T) => string | undefined = JSON.stringify,
-): T {
+export function copyJson<T>(value: T, name: string = "value"): T {
   const copy = copyIfPlain(value, 0);
   if (copy !== NOT_PLAIN) return copy as T;
-  const json = stringify(value);
+  const json = toJson(value, name);
   return json === undefined ? undefined as T : JSON.parse(json);
 }
 

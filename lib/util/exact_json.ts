@@ -72,6 +72,34 @@ export function parseExact(
   // which would make invalid JSON such as `{1.0: 2}` valid.
   const plain: unknown = JSON.parse(text);
   if (parsesExactly(text)) return plain; // fast path
+  return replaceTokens(text, plain, toExact);
+}
+
+/**
+ * Parses JSON so that {@linkcode stringifyExact} writes its numbers as they were
+ * typed. A number that JavaScript would write differently becomes an opaque value.
+ *
+ * @param mayRespell Whether such a number may stay a number, as 1.50 may become 1.5.
+ * @throws {SyntaxError} The text is not JSON.
+ */
+export function parseVerbatim(
+  text: string,
+  mayRespell: (literal: string) => boolean = () => false,
+): unknown {
+  return replaceTokens(text, JSON.parse(text), (token) => {
+    const isNumber = /^[-\d]/.test(token);
+    if (!isNumber || String(Number(token)) === token) return undefined;
+    if (mayRespell(token)) return undefined;
+    return { toJSON: () => NUMBER_MARK + token };
+  });
+}
+
+/** @param plain The parsed text, which is the result if no token has another value. */
+function replaceTokens(
+  text: string,
+  plain: unknown,
+  toExact: (token: string) => unknown,
+): unknown {
   const marked = text.replace(TOKEN, (token) => {
     if (toExact(token) === undefined) return token;
     return JSON.stringify(NUMBER_MARK + token);

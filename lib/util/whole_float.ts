@@ -7,7 +7,7 @@
 export const NUMBER_MARK = "\0number ";
 
 /** Matches a marked string as it appears in JSON, and captures the number. */
-const MARKED_NUMBER = /"\\u0000number ([-+.e\d]+)"/g;
+const MARKED_NUMBER = /"\\u0000number ([-+.eE\d]+)"/g;
 
 /** A JSON number such as `1.0`. It equals neither the integer 1 nor the text "1.0". */
 export class WholeFloat {

@@ -1,5 +1,6 @@
 /** `gyre up`, `gyre ask` and `gyre status`, with a made-up host and network. */
 import process from "node:process";
+import { resolve } from "node:path";
 import { assertEquals } from "@std/assert";
 import { main as ask } from "../../lib/commands/ask/main.ts";
 import { network } from "../../lib/commands/shared/cluster_flags.ts";
@@ -132,6 +133,7 @@ async function host(
 test("up: after the start, it says what runs, and how to ask it", async () => {
   assertEquals(await host("echo"), [
     "nodes    n1, n2, n3 run gyre echo",
+    "data     only in memory: it ends with the nodes",
     "ask      gyre ask n1 TYPE FIELD=VALUE …",
     "stop     Ctrl-C",
     "stopped",
@@ -141,12 +143,29 @@ test("up: after the start, it says what runs, and how to ask it", async () => {
   const line = "echo --only n2 --nats own:1 --user me --cluster shop";
   assertEquals(await host(line, undefined, env), [
     "nodes    n2 runs gyre echo",
+    "data     only in memory: it ends with the nodes",
     "ask      gyre ask --nats own:1 --user me --cluster shop n2 TYPE FIELD=VALUE …",
     "login    gyre ask also needs NATS_PASSWORD, NATS_TOKEN",
     "stop     Ctrl-C",
     "stopped",
     0,
   ]);
+});
+
+test("up: it says where the data is", async () => {
+  const dataOf = async (line: string) => (await host(line))[1];
+  assertEquals(
+    await dataOf("lin-kv"),
+    `data     on disk, in ${resolve("gyre-data", "gyre", "lin-kv")}`,
+  );
+  assertEquals(
+    await dataOf("lin-kv --in-memory"),
+    "data     only in memory: it ends with the nodes",
+  );
+  assertEquals(
+    await dataOf(`-- ${Deno.execPath()}`),
+    "data     ends with the nodes, unless the program itself saves it",
+  );
 });
 
 test("up: the host gets the options, and a workload's own journal comes first", async () => {

@@ -10,7 +10,7 @@ Deno.test("a copy shares no object with its original", () => {
 });
 
 Deno.test("a copy has only what a message would carry", () => {
-  const value = { at: new Date(0), gone: undefined, list: [NaN, undefined] };
+  const value = { at: new Date(0), gone: undefined, list: [null, undefined] };
   assertEquals<unknown>(copyJson(value), {
     at: "1970-01-01T00:00:00.000Z",
     list: [null, null],
@@ -24,12 +24,14 @@ Deno.test("a value that JSON can't represent has no copy", () => {
   cycle.push(cycle, cycle);
   assertThrows(() => copyJson({ n: 1n }), TypeError);
   assertThrows(() => copyJson(cycle), TypeError);
+  assertThrows(() => copyJson([NaN]), TypeError, "'value[0]' is NaN");
+  assertThrows(() => copyJson(new Map(), "x"), TypeError, "'x' is a Map");
 });
 
 Deno.test("a copy equals the parsed JSON of any value, also inside a list or an object", () => {
   const parts = [
-    ...[0, -0, 1.5, Infinity, "", true, null, undefined, Symbol("a"), () => 1],
-    ...[[], {}, Array(2), new Map([[1, 2]]), new Number(1), Uint8Array.of(1)],
+    ...[0, -0, 1.5, "", true, null, undefined, Symbol("a"), () => 1],
+    ...[[], {}, Array(2), new Number(1), Uint8Array.of(1)],
     JSON.parse('{"__proto__":{"a":1}}'),
     JSON.parse("[".repeat(200) + "]".repeat(200)),
     Object.assign([1], { toJSON: () => 2 }),

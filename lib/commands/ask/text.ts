@@ -1,13 +1,14 @@
 /** Reads the request of `gyre ask` from its arguments, and formats the reply. */
 import type { Body } from "../../core/rpc/message.ts";
 import { UsageError } from "../../util/command_line.ts";
+import { parseVerbatim, stringifyExact } from "../../util/exact_json.ts";
 import { orElse } from "../../util/or_else.ts";
 
 /**
  * Reads a request from a command line.
  *
  * @param type The request's type.
- * @param fields Its fields, such as `key=x` or `value=1`. A value that is JSON is taken as such, any other as text.
+ * @param fields Its fields, such as `key=x` or `value=1`. A value that is JSON is taken as such, with the digits of its numbers. Any other is text.
  * @throws {UsageError} A field has no `=`, or is given twice.
  */
 export function readRequest(
@@ -24,7 +25,7 @@ export function readRequest(
     if (Object.hasOwn(body, name)) {
       throw new UsageError(`the field '${name}' is given twice`);
     }
-    body[name] = orElse(() => JSON.parse(text), text);
+    body[name] = orElse(() => parseVerbatim(text), text);
   }
   return body;
 }
@@ -41,6 +42,6 @@ export function showReply(
   }
   const shown = Object.entries({ code, text, ...fields })
     .filter(([, value]) => value !== undefined)
-    .map(([name, value]) => `${name}=${JSON.stringify(value)}`);
+    .map(([name, value]) => `${name}=${stringifyExact(value)}`);
   return [type, ...shown].join(" ");
 }

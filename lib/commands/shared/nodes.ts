@@ -12,6 +12,8 @@ import {
   type ReplicaOptions,
 } from "../../protocols/raft/options.ts";
 import { errorMessage } from "../../util/describe_error.ts";
+import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { memoized } from "../../util/memoized.ts";
 import { UsageError } from "../../util/usage.ts";
 import { wrapDescription } from "../../util/wrap.ts";
 
@@ -69,16 +71,19 @@ async function withRaft(
   };
   if (directory === undefined) return (node) => setUp(node, timeouts);
   const journalOf = await openJournals(directory);
+  const { claimJournal } = await import(
+    "../../protocols/raft/claim_journal.ts"
+  );
   return (node) => {
-    setUp(node, { ...timeouts, journal: journalOf });
-    node.on("init", ({ id }) => {
-      // Maelstrom numbers messages from the start of each run, so an `init`
-      // with a low id means a new run. An existing journal then belongs to an
-      // earlier run, and must not be loaded. `isRestarted` makes that comparison.
-      // An `init` without an id says nothing about the run, so it keeps the journal.
-      const isNewRun = id !== undefined && !node.isRestarted;
-      if (isNewRun || node.isJournalOutdated) {
-        journalOf(node.nodeId).setAside();
+    const journal = memoized(journalOf);
+    setUp(node, { ...timeouts, journal });
+    // The replica would only log a refusal, and try again. A test should end at once.
+    node.on("init", () => {
+      if (!node.isInTest && !node.isJournalOutdated) return;
+      try {
+        claimJournal(journal(node.nodeId), node);
+      } catch (error) {
+        throw new RpcError(ErrorCode.abort, errorMessage(error));
       }
     });
   };

@@ -7,6 +7,7 @@ import {
   type Arguments,
   type CommandLine,
   type Flags,
+  nonEmpty,
   UsageError,
 } from "../../util/command_line.ts";
 import { CLUSTER_FLAGS, ENVIRONMENT, token } from "../shared/cluster_flags.ts";
@@ -36,7 +37,13 @@ const FLAGS = {
   },
   journals: {
     value: "DIR",
-    help: "for --recover: where a program of your own keeps its journals",
+    help:
+      "where Gyre's Raft nodes keep their data (default: gyre-data/CLUSTER/WORKLOAD). For a program of your own, --recover looks for its journals there",
+    parse: nonEmpty,
+  },
+  "in-memory": {
+    help:
+      "keep the data of Gyre's Raft nodes only in memory. It is lost if half of the nodes stop at once",
   },
   ...CLUSTER_FLAGS,
 } as const satisfies Flags;
@@ -52,18 +59,18 @@ export const UP: CommandLine<typeof FLAGS> = {
   flags: FLAGS,
   examples: {
     "run a key-value store on three nodes": "lin-kv",
-    "keep its data on disk": "lin-kv -- --journal data",
+    "keep its data in the directory data": "lin-kv --journals data",
     "run your own program on two nodes": "--nodes a,b -- ./node",
   },
   groups: {
     "Nodes": ["nodes", "only"],
-    "Recovery": ["new", "recover", "journals"],
+    "Data": ["journals", "in-memory", "new", "recover"],
     "Connection": Object.keys(CLUSTER_FLAGS),
   },
   common: ["nodes", "only", "nats", "cluster"],
   positionals: true,
   notes: [
-    "Data is lost when all nodes stop, unless they have a journal.",
+    "Only Raft nodes keep their data on disk. That of Gyre's other nodes, and of the services, ends with them.",
     ENVIRONMENT,
     "If there is no server at an address of this machine, Gyre starts one there, unless --only or a login is given.",
     "Exit code: 0 stopped, 1 can't start or go on, 2 wrong arguments.",

@@ -1,4 +1,5 @@
 /** `gyre up`: runs a cluster of Maelstrom nodes over NATS. */
+import { resolve } from "node:path";
 import process from "node:process";
 import {
   buildLoginInstructions,
@@ -37,14 +38,12 @@ async function up(
   const { nodes: nodeIds, only = nodeIds, cluster, nats, user } = values;
   checkOnly(only, nodeIds);
   const { command, ...program } = chooseProgram(parsed, self);
-  const journals = program.journals ?? values.journals;
-  checkRecovery(values, journals);
+  checkRecovery(values, program.journals);
   // Do this before the host removes the login from the environment.
-  const summary = summarize(values, only, command);
+  const summary = summarize(values, only, command, describeData(program));
   const ended = deferred<void>();
   const host = createHost({
     ...program,
-    journals,
     nodeIds,
     only,
     cluster,
@@ -95,6 +94,7 @@ function summarize(
   { nats, user, cluster }: UpArguments["values"],
   only: readonly string[],
   command: string,
+  data: string,
 ): Map<string, string> {
   const { options, variables } = buildLoginInstructions(
     nats,
@@ -108,12 +108,22 @@ function summarize(
   const verb = only.length === 1 ? "runs" : "run";
   const summary = new Map([
     ["nodes", `${only.join(", ")} ${verb} ${command}`],
+    ["data", data],
     ["ask", ask],
   ]);
   if (variables.length > 0) {
     summary.set("login", `gyre ask also needs ${variables.join(", ")}`);
   }
   return summary.set("stop", "Ctrl-C");
+}
+
+function describeData(
+  { journals, workload }: Pick<HostOptions, "journals" | "workload">,
+): string {
+  if (journals !== undefined) return `on disk, in ${resolve(journals)}`;
+  return workload === undefined
+    ? "ends with the nodes, unless the program itself saves it"
+    : "only in memory: it ends with the nodes";
 }
 
 function checkOnly(only: readonly string[], nodeIds: readonly string[]): void {
@@ -142,7 +152,7 @@ function checkRecovery(
   }
   if (journals === undefined) {
     throw new UsageError(
-      "--recover needs the journals: add -- --journal DIR for a workload, or --journals DIR for a program",
+      "--recover needs the journals: use a workload with Raft and without --in-memory, or add --journals DIR for a program",
     );
   }
 }

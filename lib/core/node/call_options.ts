@@ -86,9 +86,9 @@ export interface RetryOptions extends RpcOptions {
    */
   readOnly?: boolean;
   /**
-   * Decides whether to retry after an error. It may be async. Its time then counts
-   * towards `totalMs`, but no limit interrupts it. If it throws or rejects, the
-   * retries end with that error.
+   * Decides whether to retry after an error. It may be async. The retries then end if
+   * it takes longer than `timeoutMs`, or than `totalMs` and `deadline` allow. If it
+   * throws or rejects, they end with that error.
    *
    * @param byDefault The decision without this option.
    * @default returns `byDefault`
@@ -123,7 +123,7 @@ export interface QuorumOptions<R = Body> extends RpcOptions {
   /**
    * Whether a reply counts towards the quorum. Any other reply is treated as an
    * error. The function may be async: a reply then counts once the promise has
-   * resolved, and only `signal` ends that wait. If the function throws or rejects,
+   * resolved, which must happen within the time limit of its RPC. If the function throws or rejects,
    * the call fails with that error.
    *
    * @default every reply counts

@@ -14,6 +14,8 @@ interface Parts {
   sender: Sender;
   rpcSender: RpcSender;
   rpcs: Rpcs;
+  /** The functions to call when the node has closed. */
+  cleanUps: (() => void)[];
   /** Returns the number of valid messages received. */
   receivedCount(): number;
   /** Returns the time since the node was created. */
@@ -66,6 +68,22 @@ export abstract class NodeHooks {
    */
   get startsIndependently(): boolean {
     return getParts(this).identity.startsIndependently;
+  }
+
+  /**
+   * Whether the node runs under Maelstrom, or a tool that imitates it; `false` before
+   * `init`. Such an `init` has an `id`, and no field `restarted`.
+   */
+  get isInTest(): boolean {
+    return getParts(this).identity.isInTest;
+  }
+
+  /**
+   * Whether {@linkcode NodeHooks.isRestarted} is certain, as it is in a test. Otherwise
+   * a `Replica` asks the other nodes whether a cluster exists.
+   */
+  get isToldOfRestarts(): boolean {
+    return this.isInTest;
   }
 
   /**
@@ -147,4 +165,21 @@ export function idOf(node: { readonly nodeId: string }): string | undefined {
  */
 export function latestRpcIdOf(node: NodeHooks): number | undefined {
   return getParts(node).rpcSender.latestId;
+}
+
+/**
+ * Limits a node's `firstMsgId` to its first start. If `init` shows a restart, its RPCs
+ * get random ids, as without that option.
+ */
+export function avoidOldIdsAfterRestart(node: NodeHooks): void {
+  const { sender, identity } = getParts(node);
+  sender.mayRepeatIds = () => identity.isRestarted;
+}
+
+/**
+ * Calls a function when a node has closed, after its last handler. It ignores a node
+ * from another copy of this library, which only a simulation creates.
+ */
+export function onClosed(node: NodeHooks, cleanUp: () => void): void {
+  partsByNode.get(node)?.cleanUps.push(cleanUp);
 }

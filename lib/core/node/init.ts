@@ -58,6 +58,7 @@ export class Identity {
   peers: readonly string[] = Object.freeze([]);
   isRestarted = false;
   startsIndependently = false;
+  isInTest = false;
   isJournalOutdated = false;
   maxMessageBytes: number = Infinity;
 
@@ -82,6 +83,7 @@ export class Identity {
       messageNumber >= 2 * nodeIds.length;
     this.isRestarted = init.isRestarted ?? isAfterSetup;
     this.startsIndependently = init.isRestarted !== undefined;
+    this.isInTest = messageNumber !== undefined && !this.startsIndependently;
     this.isJournalOutdated = init.isJournalOutdated;
     this.maxMessageBytes = init.maxMessageBytes;
   }

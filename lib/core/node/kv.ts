@@ -4,6 +4,7 @@ import { canonical } from "../../util/canonical.ts";
 import { copyData } from "../../util/copy_data.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { isThenable } from "../../util/guard.ts";
+import { toJson } from "../../util/to_json.ts";
 import type {
   ReadOptions,
   RetryOptions,
@@ -13,6 +14,7 @@ import type {
 import { KV_FORMS } from "./kv_forms.ts";
 import { retry } from "./retry.ts";
 import { withCallSite } from "./watcher.ts";
+import { awaitWithinLimits, TIMED_OUT } from "./within_limits.ts";
 
 /** Maelstrom's key-value stores. */
 export type KvService = "lin-kv" | "seq-kv" | "lww-kv";
@@ -191,11 +193,11 @@ export class Kv<V = unknown> {
    * @param fn Returns the new value for the current one, or for `undefined` if
    * there is none. It may be called several times. If it returns an equal
    * value, nothing is written. An error that it throws ends the update. It may
-   * change its argument, which is a copy. It may be async: no time limit or signal
-   * interrupts it, but they apply to the write that follows.
+   * change its argument, which is a copy. It may be async. If it exceeds a time
+   * limit, the update fails with the definite error 14.
    * @param options Options of {@linkcode retry}.
    * @returns The new value.
-   * @throws {TypeError} `fn` returned `NaN` or an infinite number.
+   * @throws {TypeError} JSON can't represent the result of `fn`, such as `NaN`.
    * @throws {RpcError} The update failed. Unless the error is definite, the
    * change may have been applied.
    */
@@ -214,16 +216,25 @@ export class Kv<V = unknown> {
       computeError = error;
       throw error;
     }
-    function compute(from: V | undefined): V | Promise<V> {
-      const accept = (to: V): V => {
+    const node = this.#node;
+    function compute(from: V | undefined, limits: RpcOptions): V | Promise<V> {
+      const accept = (to: V | typeof TIMED_OUT): V => {
+        if (to === TIMED_OUT) {
+          const text =
+            "nothing was changed: the function of update has not returned in time";
+          throw new RpcError(ErrorCode.abort, text);
+        }
         checkFinite(to, from);
+        toJson(to, "value"); // an update to `{}` would seem to change nothing
         return copyData(to); // `fn` may keep its result, and change it later
       };
       try {
         // `fn` may mutate its argument, but the compare-and-set needs the original.
         const to = fn(copyData(from));
         if (!isThenable(to)) return accept(to);
-        return Promise.resolve(to as PromiseLike<V>).then(accept).catch(fail);
+        return awaitWithinLimits(node, to as PromiseLike<V>, limits).then(
+          accept,
+        ).catch(fail);
       } catch (error) {
         fail(error);
       }
@@ -243,13 +254,13 @@ export class Kv<V = unknown> {
    */
   async #tryUpdate(
     key: Key,
-    compute: (value: V | undefined) => V | Promise<V>,
+    compute: (value: V | undefined, limits: RpcOptions) => V | Promise<V>,
     options: RpcOptions,
   ): Promise<V> {
     const from = await this.readOr(key, undefined, options).catch((error) => {
       throw isIndefinite(error) ? toRetryableError(error) : error; // a read changes nothing
     });
-    const computed = compute(from);
+    const computed = compute(from, options);
     // Awaiting a plain value would reorder the node's work, and change seeded runs.
     const to = computed instanceof Promise ? await computed : computed;
     if (canonical(to) === canonical(from)) return to;
@@ -306,8 +317,8 @@ export class Kv<V = unknown> {
 }
 
 /**
- * Rejects an update whose result is `NaN` or infinite, which JSON would store as
- * `null`. Numbers inside an array or an object are not checked.
+ * Rejects an update whose result is `NaN` or infinite, and names the usual
+ * cause.
  */
 function checkFinite(to: unknown, from: unknown): void {
   if (typeof to !== "number" || Number.isFinite(to)) return;

@@ -126,6 +126,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   readonly #timers: Timers;
   readonly #log: NodeLog;
   readonly #startedAt: number;
+  readonly #cleanUps: (() => void)[] = [];
   #closing: Promise<void> | undefined;
   #receivedCount = 0;
   #invalidLineCount = 0;
@@ -149,7 +150,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     } = options;
     const log = new NodeLog(output, (facts) => this.beforeLog(facts));
     const mistakes = this.#createMistakeLogger(log, options.log);
-    const sender = new Sender(mistakes, options.firstMsgId);
+    const sender = new Sender(options.firstMsgId, random);
     const identity = this.#identity;
     const parts = { node: this as AnyNode, clock, identity, log, sender };
 
@@ -176,6 +177,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       sender,
       rpcSender,
       rpcs: this.#rpcs,
+      cleanUps: this.#cleanUps,
       receivedCount: () => this.#receivedCount,
       uptimeMs: () => this.#uptimeMs,
     });
@@ -743,6 +745,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       const subject = count === 1 ? "1 handler was" : `${count} handlers were`;
       this.#log.write("warn", `${subject} still running after ${graceMs} ms`);
     }
+    for (const cleanUp of this.#cleanUps) this.#log.guard("closing", cleanUp);
   }
 }
 

@@ -143,10 +143,11 @@ export interface NodeOptions {
     | ((level: LogLevel, text: string, place?: string) => unknown)
     | undefined;
   /**
-   * The first message's `msg_id`, from 0 to 2^52. Use a random value if the node
-   * may restart, so that replies to its previous process don't match new RPCs.
+   * The first message's `msg_id`, from 0 to 2^52. Later messages count up from it.
+   * If you set it, give each process of a node a different range of ids, or a reply
+   * to an earlier process could settle a new RPC.
    *
-   * @default {0}
+   * @default 0, but the ids jump by a random amount at the node's first RPC
    */
   firstMsgId?: number | undefined;
   /**
@@ -176,7 +177,6 @@ export const NODE_DEFAULTS = {
   replyLimitMs: CLIENT_TIMEOUT_MS - 500,
   maxPending: 1_000_000,
   maxRunning: 100_000,
-  firstMsgId: 0,
 } as const satisfies NodeOptions;
 
 /** The highest `maxPending`: more RPCs than fit into memory. */

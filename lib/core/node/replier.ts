@@ -39,7 +39,6 @@ export class Replier {
   readonly limits: ReplyLimits;
   readonly requestTimes: RequestTimes = new RequestTimes();
   readonly #parts: ReplierParts;
-  readonly #firstMsgId: number;
   readonly #copyBody: (body: ReplyBody) => ReplyBody;
   /** Requests that the program has answered with `Node.reply`. */
   readonly #explicitlyAnswered: WeakSet<object> = new WeakSet();
@@ -57,7 +56,6 @@ export class Replier {
   ) {
     this.#parts = parts;
     this.#copyBody = ordersReplies ? withTypeFirst : copyOf;
-    this.#firstMsgId = parts.sender.nextMsgId;
     this.limits = new ReplyLimits(
       limitMs,
       (level, text) => parts.log.write(level, text),
@@ -190,11 +188,9 @@ export class Replier {
     }
     // The missing fields are set on this copy, to avoid copying the body twice.
     const reply = this.#copyBody(body) as SendBody & Required<BodyIds>;
+    // A handler may return the reply to its own RPC.
+    const isForwardedReply = sender.mayBeRpcId(body["in_reply_to"]);
     const msgId = sender.takeMsgId();
-    // A handler may return the reply to its own RPC. That body's `in_reply_to` is
-    // an id that this node has issued. Without the field, both comparisons are false.
-    const isForwardedReply = body["in_reply_to"] >= this.#firstMsgId &&
-      body["in_reply_to"] < msgId;
     reply.type = chooseReplyType(origin.type, body, isForwardedReply);
     reply.in_reply_to = origin.msgId;
     reply.msg_id = msgId;

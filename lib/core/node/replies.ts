@@ -1,6 +1,7 @@
 /** Derives a reply from its request and from a handler's result. */
 import { type Message, show } from "../rpc/message.ts";
 import { isObject } from "../../util/is_object.ts";
+import { describeHiddenContents } from "../../util/lost_contents.ts";
 import type { ReplyBody } from "./handler.ts";
 import type { BodyIds } from "./protocol.ts";
 import type { TimedRequest } from "./reply_limits.ts";
@@ -65,14 +66,18 @@ export function requestTypeOf(replyType: unknown): string {
 /**
  * Checks that a value is a plain object or an instance of an ordinary class.
  *
- * @throws {TypeError} The value is a primitive, or a built-in such as an array
- * or a `Map`.
+ * @throws {TypeError} The value is a primitive, a built-in such as an array
+ * or a `Map`, or an instance with only private fields.
  */
 export function checkReplyBody(body: unknown): asserts body is ReplyBody {
   if (isObjectLiteral(body)) return; // fast path
   const tag = Object.prototype.toString.call(body);
-  if (tag === "[object Object]") return;
-  const shown = typeof body === "object" ? tag : show(body);
+  let shown = typeof body === "object" ? tag : show(body);
+  if (tag === "[object Object]") {
+    const hidden = describeHiddenContents(body as object);
+    if (hidden === undefined) return;
+    shown = hidden.name;
+  }
   throw new TypeError(
     `Cannot reply with ${shown}: a reply's body is an object with fields, such as { value: 1 }`,
   );

@@ -17,6 +17,7 @@ import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { isThenable } from "../../util/guard.ts";
 import { NODE } from "./call_forms.ts";
 import { warnOfWallClock } from "./wall_clock.ts";
+import { awaitWithinLimits, TIMED_OUT } from "./within_limits.ts";
 
 export type { RetryOptions };
 
@@ -120,10 +121,13 @@ export async function retry<T>(
       const isDefinite = error instanceof RpcError && error.definite;
       const verdict = retryIf(error, isRetriedByDefault(error, policy));
       // Awaiting a plain value would reorder the node's work, and change seeded runs.
-      const wantsRetry = isThenable(verdict) ? await verdict : verdict;
+      const wantsRetry = isThenable(verdict)
+        ? await awaitWithinLimits(node, verdict, { ...rpcOptions, deadline })
+        : verdict;
       const delayMs = Math.max(MIN_DURATION_MS, node.random() * backoffMs);
       const isLastAttempt = attempts >= policy.maxAttempts;
-      const isAtLimit = isLastAttempt || node.now() + delayMs >= deadline;
+      const isAtLimit = isLastAttempt || wantsRetry === TIMED_OUT ||
+        node.now() + delayMs >= deadline;
       if (!wantsRetry || isAtLimit) {
         const isStoppedByDefaultPolicy = !isAtLimit && usesDefaultPolicy;
         if (isStoppedByDefaultPolicy && isPlainTimeout(error)) {

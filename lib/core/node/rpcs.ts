@@ -61,7 +61,7 @@ export class Rpcs {
     const { signal, mayForward = false } = options;
     if (this.#isClosed) throw createShutdownError("RPC");
     if (signal?.aborted) throw createAbortError(signal);
-    const id = this.#parts.sender.takeMsgId();
+    const id = this.#parts.sender.takeRpcId();
     // Register first, because a transport may deliver the reply synchronously.
     this.#register(id, dest, now, timeoutMs, callback, signal, mayForward);
     this.#send(id, dest, request, signal, mayForward);

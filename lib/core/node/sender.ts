@@ -1,30 +1,45 @@
 /** Hands a node's messages to its transport. */
 import { type Body, dropNullIds, encode } from "../rpc/message.ts";
 import { checkLimit } from "../../util/check_range.ts";
-import type { MistakeLogger } from "../../util/mistakes.ts";
 import { isOldEngine } from "../../util/v8_version.ts";
 import type { SendBody } from "./handler.ts";
-import { warnOfLostContents } from "./lost_contents.ts";
-import { MAX_FIRST_MSG_ID, NODE_DEFAULTS, type Transport } from "./options.ts";
+import { MAX_FIRST_MSG_ID, type Transport } from "./options.ts";
 
 /** Thrown if a node sends a message before it has a transport. */
 export class NotConnectedError extends Error {}
+
+/**
+ * The number of random ids. They have at most 15 digits, so a receiver needs no check
+ * for rounding. Two processes that send a million messages each share an id with a
+ * chance of less than 1 in 100 million.
+ */
+const RANDOM_ID_COUNT = 2 ** 48;
+
+/** Draws an id that is far from the ids of a node's other processes. */
+export function drawMsgId(random: () => number): number {
+  return Math.floor(random() * RANDOM_ID_COUNT);
+}
 
 /** Allocates message ids, and encodes and counts outgoing messages. */
 export class Sender {
   /** Undefined until the node is connected. */
   transport: Transport | undefined;
-  readonly #warnOfLostContents: (body: Body) => void;
+  /**
+   * Decides, at the first RPC, whether an earlier process of this node may have used
+   * the next ids. If so, they jump by a random amount, so that no reply to that
+   * process matches an RPC of this one.
+   */
+  mayRepeatIds: () => boolean;
+  readonly #random: () => number;
   #nextMsgId: number;
+  #firstRpcId = Infinity;
   #sentCount = 0;
 
-  constructor(
-    mistakes: MistakeLogger,
-    firstMsgId: number = NODE_DEFAULTS.firstMsgId,
-  ) {
-    checkLimit(firstMsgId, "firstMsgId", 0, MAX_FIRST_MSG_ID);
-    this.#warnOfLostContents = (body) => warnOfLostContents(body, mistakes);
-    this.#nextMsgId = firstMsgId;
+  constructor(firstMsgId: number | undefined, random: () => number) {
+    this.#nextMsgId = firstMsgId ?? 0;
+    checkLimit(this.#nextMsgId, "firstMsgId", 0, MAX_FIRST_MSG_ID);
+    this.#random = random;
+    this.mayRepeatIds = () => firstMsgId === undefined;
   }
 
   /** The number of messages sent. */
@@ -32,12 +47,21 @@ export class Sender {
     return this.#sentCount;
   }
 
-  get nextMsgId(): number {
-    return this.#nextMsgId;
-  }
-
   takeMsgId(): number {
     return this.#nextMsgId++;
+  }
+
+  takeRpcId(): number {
+    if (this.#firstRpcId === Infinity) {
+      if (this.mayRepeatIds()) this.#nextMsgId += drawMsgId(this.#random);
+      this.#firstRpcId = this.#nextMsgId;
+    }
+    return this.takeMsgId();
+  }
+
+  /** Whether an id lies in the range that this node's RPCs have used. */
+  mayBeRpcId(id: number): boolean {
+    return id >= this.#firstRpcId && id < this.#nextMsgId;
   }
 
   /** Frees the id of a message that wasn't sent, unless a later id has been allocated. */
@@ -108,7 +132,7 @@ export class Sender {
     if (!src) {
       throw new Error("Cannot send as the node has not been initialized");
     }
-    const line = encode({ src, dest, body }, this.#warnOfLostContents);
+    const line = encode({ src, dest, body });
     if (expiresAt !== undefined && transport.sendReply !== undefined) {
       transport.sendReply(line, expiresAt);
     } else if (transport.sendTo !== undefined) {

@@ -1,6 +1,6 @@
 /**
- * Scans a line of JSON without parsing it. `JSON.parse` rounds large integers
- * silently, and is too slow on the oversized lines that must be rejected.
+ * Scans a line of JSON without parsing it. `JSON.parse` is too slow on the oversized
+ * lines that must be rejected.
  */
 
 const QUOTE = '"'.charCodeAt(0);
@@ -10,76 +10,6 @@ const OPENING_BRACKET = "[".charCodeAt(0);
 const OPENING_BRACE = "{".charCodeAt(0);
 const CLOSING_BRACKET = "]".charCodeAt(0);
 const CLOSING_BRACE = "}".charCodeAt(0);
-const ZERO = "0".charCodeAt(0);
-const NINE = "9".charCodeAt(0);
-
-/** A JavaScript number represents all integers with fewer digits exactly. */
-const MIN_UNSAFE_DIGITS = 16;
-/** The characters of a JSON number other than its digits. */
-const NUMBER_SYMBOL = /[.eE+-]/;
-
-/**
- * Returns the digits, without a sign, of the first integer that would lose both its
- * value and its printed digits as a JavaScript number. Strings, and numbers with a
- * fraction or an exponent, are skipped.
- */
-export function findRoundedInteger(line: string): string | undefined {
-  if (!hasLongDigitRun(line)) return undefined; // fast path
-  for (let at = 0; at < line.length; at++) {
-    const code = line.charCodeAt(at);
-    if (code === QUOTE) at = findClosingQuote(line, at);
-    else if (isDigit(code)) {
-      const literal = readNumber(line, at);
-      const isLongInteger = literal.length >= MIN_UNSAFE_DIGITS &&
-        !NUMBER_SYMBOL.test(literal);
-      if (isLongInteger && isRounded(literal)) return literal;
-      at += literal.length - 1;
-    }
-  }
-  return undefined;
-}
-
-function readNumber(line: string, start: number): string {
-  let end = start;
-  while (isPartOfNumber(line, end)) end++;
-  return line.slice(start, end);
-}
-
-function isPartOfNumber(line: string, at: number): boolean {
-  return isDigit(line.charCodeAt(at)) || NUMBER_SYMBOL.test(line.charAt(at));
-}
-
-/** Whether a line has enough digits in a row for an integer that may be rounded. */
-function hasLongDigitRun(line: string): boolean {
-  // Each window of 16 characters is read backwards, so that one character that
-  // is not a digit usually rules out the whole window.
-  let windowStart = 0;
-  let at = MIN_UNSAFE_DIGITS - 1;
-  while (at < line.length) {
-    if (!isDigit(line.charCodeAt(at))) {
-      windowStart = at + 1;
-      at += MIN_UNSAFE_DIGITS;
-    } else if (at === windowStart) return true;
-    else at--;
-  }
-  return false;
-}
-
-function isDigit(code: number): boolean {
-  return code >= ZERO && code <= NINE;
-}
-
-/**
- * Whether converting an integer to a number changes both its value and its
- * printed digits.
- */
-function isRounded(integer: string): boolean {
-  const number = Number(integer);
-  // JavaScript writes 2^60, which ends in 6976, as 1152921504606847000.
-  if (String(number) === integer) return false;
-  // `BigInt(Infinity)` would throw.
-  return number === Infinity || BigInt(number) !== BigInt(integer);
-}
 
 /**
  * Whether the characters in `chars` (opening brackets or colons) may occur more
@@ -154,7 +84,7 @@ function isClosing(code: number): boolean {
  * Returns the index of the quote that closes a string, or else the length of
  * the line.
  */
-function findClosingQuote(line: string, start: number): number {
+export function findClosingQuote(line: string, start: number): number {
   let quote = line.indexOf('"', start + 1);
   while (quote !== -1 && isEscaped(line, quote)) {
     quote = line.indexOf('"', quote + 1);

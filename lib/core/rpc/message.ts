@@ -2,13 +2,13 @@
 import { isThenable } from "../../util/guard.ts";
 import { isObject } from "../../util/is_object.ts";
 import { isSafeInteger } from "../../util/is_integer.ts";
-import { orElse } from "../../util/or_else.ts";
 import {
-  countParts,
-  findRoundedInteger,
-  mayExceedCount,
-  pruneBelow,
-} from "./json_scan.ts";
+  describeLostContents,
+  mayHaveLostContents,
+} from "../../util/lost_contents.ts";
+import { orElse } from "../../util/or_else.ts";
+import { findChangedNumber } from "./exact_numbers.ts";
+import { countParts, mayExceedCount, pruneBelow } from "./json_scan.ts";
 
 /** The body of a message. */
 export interface Body {
@@ -107,12 +107,8 @@ function isMsgId(value: unknown): value is number {
  * - `msg_id` and `in_reply_to` are absent, or integers from 0 to below 2^53. Ids
  *   that are `null` are removed.
  * - The message is within {@linkcode MAX_DEPTH} and {@linkcode MAX_PARTS}.
- *
- * JavaScript numbers can't represent all integers above 2^53. Such an integer is
- * accepted only if parsing preserves its exact value or its printed digits, which
- * holds for every number that JavaScript serializes. An accepted integer may be
- * serialized again with different digits: 1152921504606846976 becomes
- * 1152921504606847000.
+ * - Each number keeps its value if JavaScript reads and writes it. That rules out
+ *   1e400 and most integers above 2^53, but no number that JavaScript has written.
  *
  * @example
  * ```ts
@@ -127,6 +123,23 @@ function isMsgId(value: unknown): value is number {
  * @throws {InvalidMessageError} The line is not a valid message.
  */
 export function decode(line: string): Message {
+  const message = decodeForRouting(line);
+  const number = findChangedNumber(line, message.body);
+  if (number === undefined) return message;
+  const shown = number.slice(0, MAX_SHOWN_LENGTH);
+  throw new InvalidMessageError(
+    `JavaScript would change the number ${shown} to ${
+      Number(number)
+    }: send it as a string`,
+    message,
+  );
+}
+
+/**
+ * Like {@linkcode decode}, but accepts any number. It is for code that passes the
+ * line itself on, and reads only the addresses, the type and the ids.
+ */
+export function decodeForRouting(line: string): Message {
   const limitProblem = findExceededLimit(line);
   if (limitProblem !== undefined) {
     throw new InvalidMessageError(limitProblem, parseEnvelope(line));
@@ -139,7 +152,7 @@ export function decode(line: string): Message {
       `not JSON: ${(error as SyntaxError).message}`,
     );
   }
-  const problem = findShapeProblem(parsed) ?? findIntegerProblem(line);
+  const problem = findShapeProblem(parsed);
   if (problem !== undefined) throw new InvalidMessageError(problem, parsed);
   const message = parsed as Message; // `findShapeProblem` has checked it
   dropNullIds(message.body);
@@ -149,39 +162,41 @@ export function decode(line: string): Message {
 /**
  * Converts a message to a line that {@linkcode decode} accepts.
  *
- * @param onEmptyObject Called if a value may have become `{}`, as a `Map` does.
  * @throws {TypeError} The message is invalid, or JSON can't represent it, for
- * example because of a promise.
+ * example because of a promise, a `Map` or `NaN`.
  * @throws {RangeError} The message exceeds {@linkcode MAX_DEPTH} or
  * {@linkcode MAX_PARTS}.
  */
-export function encode(
-  message: Message,
-  onEmptyObject?: (body: Body) => void,
-): string {
+export function encode(message: Message): string {
   const problem = findShapeProblem(message);
   if (problem !== undefined) throw new TypeError(`Cannot send as ${problem}`);
   const { toJSON } = message.body;
   if (typeof toJSON === "function") { // its result may not be a valid body
     throw new TypeError("Cannot send as 'body.toJSON' is a function");
   }
-  let hasObjects = false; // most bodies have none, which saves the search for "{}"
+  let mayLoseContents = false; // most bodies are flat, which saves the search
   for (const key in message.body) {
     const value = message.body[key];
+    if (typeof value === "number" && !Number.isFinite(value)) {
+      mayLoseContents = true;
+    }
     if (typeof value !== "object" && typeof value !== "function") continue;
     if (isThenable(value)) {
       throw new TypeError(
         `Cannot send as 'body.${key}' is a promise: await it`,
       );
     }
-    hasObjects = true;
+    mayLoseContents = true;
   }
   const line = JSON.stringify(message);
   const limitProblem = findExceededLimit(line);
   if (limitProblem !== undefined) {
     throw new RangeError(`Cannot send as ${limitProblem}`);
   }
-  if (hasObjects && line.includes("{}")) onEmptyObject?.(message.body);
+  if (mayLoseContents && mayHaveLostContents(line)) {
+    const loss = describeLostContents(message.body, "body");
+    if (loss !== undefined) throw new TypeError(`Cannot send as ${loss}`);
+  }
   return line;
 }
 
@@ -224,14 +239,6 @@ export function findShapeProblem(message: unknown): string | undefined {
 function findIdProblem(key: string, id: unknown): string | undefined {
   if (id === undefined || id === null || isMsgId(id)) return undefined;
   return `'body.${key}' is not a non-negative integer below 2^53: ${show(id)}`;
-}
-
-/** Describes the first integer in a line of JSON that parsing would round, if any. */
-function findIntegerProblem(line: string): string | undefined {
-  const integer = findRoundedInteger(line);
-  if (integer === undefined) return undefined;
-  const digits = integer.slice(0, MAX_SHOWN_LENGTH);
-  return `the integer ${digits} is too large for a JavaScript number, which would round it: send it as a string`;
 }
 
 /**

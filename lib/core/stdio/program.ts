@@ -7,8 +7,10 @@ import {
   UsageError,
 } from "../../util/usage.ts";
 import { warnIfAsync } from "../../util/warn_if_async.ts";
+import { avoidOldIdsAfterRestart } from "../node/hooks.ts";
 import type { AnyNode } from "../node/node.ts";
 import type { LogLevel, NodeOptions } from "../node/options.ts";
+import { drawMsgId } from "../node/sender.ts";
 import { type Log, refuseOtherWorkloads } from "./other_workloads.ts";
 import {
   collectFlags,
@@ -198,19 +200,21 @@ async function loadNodeCommand(
   const setUpWorkload = await workload.load(
     pickWorkloadValues(workload, values),
   );
+  const givenId = values["first-msg-id"];
   return {
     nodeOptions: {
       rpcTimeoutMs: values["rpc-timeout"],
       reapIntervalMs: values["reap-interval"],
       maxPending: values["max-pending"],
       maxRunning: values["max-running"],
-      firstMsgId: values["first-msg-id"],
+      firstMsgId: givenId ?? workload.firstMsgId ?? drawMsgId(Math.random),
     },
     serveOptions: {
       maxLineBytes: values["max-line-bytes"],
       logLevel: values["log-level"],
     },
     setUp(node, log) {
+      if (givenId === undefined) avoidOldIdsAfterRestart(node);
       warnIfAsync(setUpWorkload(node), "setUp", node);
       refuseOtherWorkloads(node, program, log);
     },

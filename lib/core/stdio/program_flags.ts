@@ -15,6 +15,7 @@ import {
   MAX_RUNNING,
   NODE_DEFAULTS,
 } from "../node/options.ts";
+import { drawMsgId } from "../node/sender.ts";
 import { SERVE_DEFAULTS } from "./options.ts";
 import type { Program, Subcommand, SubcommandOption } from "./program_types.ts";
 
@@ -60,7 +61,6 @@ const NODE_FLAGS = {
     value: "N",
     help:
       "msg_id of the first message, a number or 'random'. A random msg_id keeps a restarted node from accepting replies to its previous process",
-    default: "random",
     parse: parseFirstMsgId,
   },
   "log-level": {
@@ -77,34 +77,25 @@ const NODE_FLAGS = {
  * because their names are known only at run time.
  */
 export type ProgramFlags =
-  & Omit<typeof NODE_FLAGS, "first-msg-id">
+  & typeof NODE_FLAGS
   & typeof HELP_FLAG
-  & { "first-msg-id": FirstMsgIdFlag; version?: Flag };
-
-/** The flag `--first-msg-id`, whose default a workload may override. */
-interface FirstMsgIdFlag extends Flag {
-  value: string;
-  default: string | number;
-  parse: typeof parseFirstMsgId;
-}
+  & { version?: Flag };
 
 /** Parses a message id, or the word "random", which picks one. */
 function parseFirstMsgId(text: string, label: string): number {
-  const idsByWord = { random: Math.floor(Math.random() * MAX_FIRST_MSG_ID) };
+  const idsByWord = { random: drawMsgId(Math.random) };
   const parse = numberIn({ min: 0, max: MAX_FIRST_MSG_ID }, idsByWord);
   return parse(text, label);
 }
 
 /** Returns the flags that a program has with its selected workload. */
 export function collectFlags({ version, workload }: Program): ProgramFlags {
-  const { options = {}, firstMsgId } = workload;
+  const { options = {} } = workload;
   const workloadFlags = Object.entries(options)
     .map(([name, option]): [string, Flag] => [name, toFlag(option)]);
-  const idFlag = NODE_FLAGS["first-msg-id"];
   const flags: ProgramFlags = {
     ...Object.fromEntries(workloadFlags),
     ...NODE_FLAGS,
-    "first-msg-id": { ...idFlag, default: firstMsgId ?? idFlag.default },
     ...HELP_FLAG,
   };
   if (version !== undefined) flags.version = { help: "show the version" };

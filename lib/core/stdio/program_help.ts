@@ -1,5 +1,5 @@
 /** Builds the `--help` content of a program that runs a node. */
-import type { CommandLine } from "../../util/command_line.ts";
+import type { CommandLine, Flags } from "../../util/command_line.ts";
 import { collectFlags } from "./program_flags.ts";
 import type { Program, Workloads } from "./program_types.ts";
 
@@ -30,7 +30,7 @@ export function describeProgram(program: Program): CommandLine {
     },
     about:
       "A node reads messages from stdin and writes messages to stdout, one JSON object per line. It logs to stderr.",
-    flags: collectFlags(program),
+    flags: describeFlags(program, program.workload.firstMsgId ?? "random"),
     groups: {
       "Options of the workload": workloadOptionNames,
       "The node's RPCs": ["rpc-timeout", "reap-interval", "first-msg-id"],
@@ -62,11 +62,6 @@ function describeWorkloads(
   const { name, commands, examples } = program;
   const descriptions = Object.entries(workloads)
     .map(([workloadName, { does }]) => [workloadName, does] as const);
-  const flags = collectFlags(program);
-  const firstMsgIdFlag = {
-    ...flags["first-msg-id"],
-    default: describeFirstMsgIds(workloads),
-  };
   const overview: Partial<CommandLine> = {
     usage: [
       commands ? "[WORKLOAD | COMMAND] [options]" : "[WORKLOAD] [options]",
@@ -75,13 +70,20 @@ function describeWorkloads(
       Commands: commands ?? {},
       Workloads: Object.fromEntries(descriptions),
     },
-    flags: { ...flags, "first-msg-id": firstMsgIdFlag },
+    flags: describeFlags(program, describeFirstMsgIds(workloads)),
     notes: [`Run '${name} WORKLOAD --help' to see the workload's own options.`],
   };
   if (examples) overview.examples = examples;
   // The list of commands leaves no room for options in the summary of `-h`.
   if (commands) overview.common = [];
   return overview;
+}
+
+/** Returns a program's flags, with a default for `--first-msg-id`. */
+function describeFlags(program: Program, firstMsgId: string | number): Flags {
+  const flags = collectFlags(program);
+  const idFlag = { ...flags["first-msg-id"], default: firstMsgId };
+  return { ...flags, "first-msg-id": idFlag };
 }
 
 /** Lists the defaults of `--first-msg-id`, as in "random; 0 for the workload echo". */

@@ -42,7 +42,8 @@ export interface Subcommand {
    */
   requests?: readonly string[];
   /**
-   * The default of `--first-msg-id`.
+   * The default of `--first-msg-id`. If `init` shows that the node has restarted, its
+   * RPCs get random ids all the same.
    *
    * @default random, so that a restarted node accepts no replies to its previous process
    */

@@ -1,5 +1,5 @@
 /** Enforces the outcome of conflicts with other nodes on one local node. */
-import { decode } from "../../core/rpc/message.ts";
+import { decodeForRouting } from "../../core/rpc/message.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import {
@@ -74,7 +74,7 @@ export class ConflictState {
     const isMuted = this.#mutedSinceRound !== undefined;
     if (isMuted) return false;
     if (this.#standoff === undefined) return true;
-    const { src, body } = decode(line);
+    const { src, body } = decodeForRouting(line);
     const isClientRequest = !nodeIds.includes(src) &&
       body.in_reply_to === undefined;
     if (!isClientRequest) return true;

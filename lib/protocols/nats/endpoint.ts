@@ -1,8 +1,9 @@
 /** Sends and receives the messages of one node or client on NATS. */
 import type { Msg, Subscription } from "@nats-io/transport-node";
 import type { SendBody } from "../../core/node/handler.ts";
-import { decode } from "../../core/rpc/message.ts";
+import { decodeForRouting } from "../../core/rpc/message.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { stringifyExact } from "../../util/exact_json.ts";
 import { guard } from "../../util/guard.ts";
 import type { Connection } from "./connection.ts";
 import { isToken, notRunning, type Subjects } from "./subjects.ts";
@@ -138,14 +139,14 @@ export class Endpoint {
    * messages.
    */
   refuse(line: string, error: SendBody): void {
-    const { src, body: { msg_id, in_reply_to } } = decode(line);
+    const { src, body: { msg_id, in_reply_to } } = decodeForRouting(line);
     const isRequest = msg_id !== undefined && in_reply_to === undefined;
     if (isRequest) this.reply(src, { ...error, in_reply_to: msg_id });
   }
 
   /** Sends a message that expects no reply. */
   reply(dest: string, body: SendBody): void {
-    const line = JSON.stringify({ src: this.#id, dest, body });
+    const line = stringifyExact({ src: this.#id, dest, body });
     this.send(line, { dest, msgId: undefined });
   }
 

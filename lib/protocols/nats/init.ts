@@ -7,11 +7,8 @@ export const INIT_SENDER = "gyre-up";
 export interface InitOptions {
   /** Whether the node is known to have run before. `false` means unknown. */
   isRestarted: boolean;
-  /**
-   * Whether the user wants an empty cluster: the node must not continue an old
-   * journal.
-   */
-  isNew: boolean;
+  /** Whether the node must set its journal aside, and start without data. */
+  isJournalOutdated?: boolean;
   /** The size of the longest message that the server accepts, in bytes. */
   maxMessageBytes: number;
 }
@@ -27,13 +24,9 @@ export interface InitOptions {
 export function initLine(
   id: string,
   nodeIds: readonly string[],
-  { isRestarted, isNew, maxMessageBytes }: InitOptions,
+  { isRestarted, isJournalOutdated, maxMessageBytes }: InitOptions,
 ): string {
-  // Under Maelstrom, a low envelope `id` marks the start of a new run. Imitate
-  // that, so that Gyre's nodes set aside any old journal given by --journal.
-  const startsNewRun = isNew && !isRestarted;
   return JSON.stringify({
-    id: startsNewRun ? 0 : undefined,
     src: INIT_SENDER,
     dest: id,
     body: {
@@ -42,6 +35,7 @@ export function initLine(
       node_id: id,
       node_ids: nodeIds,
       restarted: isRestarted,
+      journal_outdated: isJournalOutdated || undefined,
       max_message_bytes: maxMessageBytes,
     },
   });

@@ -176,7 +176,7 @@ export async function connect(
  * import { Node } from "@gyre/node";
  * import { serve } from "@gyre/node/nats";
  *
- * const node = new Node({ firstMsgId: Date.now() });
+ * const node = new Node();
  * node.on<{ echo: unknown }>("echo", ({ body }) => ({ echo: body.echo }));
  * Deno.exit(await serve(node, { id: "n1", nodeIds: ["n1", "n2", "n3"] }));
  * ```

@@ -98,7 +98,7 @@ export class Participant {
     await this.#endpoint.open();
     const { maxMessageBytes } = this.#connection;
     const isRestarted = restartedIds?.has(id) ?? false;
-    const line = initLine(id, nodeIds, { isRestarted, isNew, maxMessageBytes });
+    const line = initLine(id, nodeIds, { isRestarted, maxMessageBytes });
     this.#node.receive(line);
     await this.#initReply.promise;
     this.#isInitialized = true;

@@ -216,6 +216,7 @@ export class Gossip<D> {
    * other nodes. `merge` gets a copy, so the caller may reuse the update.
    *
    * @throws {TypeError} A function of the options has returned a promise.
+   * @throws {TypeError} JSON can't represent the result of `merge`, such as a `Set`.
    */
   add(delta: D): void {
     FORMS.add.check(arguments, this.#node);
@@ -269,6 +270,7 @@ export class Gossip<D> {
     this.#ensureLinks();
     const added = this.#state.copy(this.#state.merge(delta));
     if (added === undefined) return;
+    this.#state.check(added);
     for (const link of this.#links.values()) {
       if (link === from) continue;
       link.queue(added);

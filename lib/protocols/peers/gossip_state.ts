@@ -1,6 +1,7 @@
 /** The functions through which `Gossip` reaches the user's state. */
 import { copyData } from "../../util/copy_data.ts";
 import { requireSync } from "../../util/require_sync.ts";
+import { toJson } from "../../util/to_json.ts";
 import { isTrusted } from "../../util/trusted.ts";
 
 /** The user's functions for the gossiped state. An update, or "delta", is a part of it. */
@@ -19,6 +20,8 @@ interface StateFunctions<D> {
 export interface GossipState<D> extends Required<StateFunctions<D>> {
   /** Copies updates, because the other functions may change or keep any update. */
   copy<T>(updates: T): T;
+  /** Throws a `TypeError` if no message could carry a result of `merge`. */
+  check(delta: D): void;
 }
 
 /**
@@ -35,5 +38,6 @@ export function toGossipState<D>(options: StateFunctions<D>): GossipState<D> {
     full: () => requireSync(full.call(options), "full"),
     // Copies are costly: each update joins a message, which is copied for each peer.
     copy: isTrusted(options) ? (updates) => updates : copyData,
+    check: isTrusted(options) ? () => {} : (delta) => toJson(delta, "merge()"),
   };
 }

@@ -7,6 +7,7 @@ import {
 } from "../../core/node/call_options.ts";
 import { DEST } from "../../core/node/call_forms.ts";
 import type { AnyNode, SendBody } from "../../core/node/node.ts";
+import { awaitWithinLimits, TIMED_OUT } from "../../core/node/within_limits.ts";
 import { copyJson } from "../../util/copy_json.ts";
 import { deferred } from "../../util/deferred.ts";
 import { ErrorCode, isDefinite, RpcError } from "../../util/errors.ts";
@@ -52,11 +53,8 @@ class RejectedReplyError extends Error {
 export class QuorumCall {
   readonly #node: AnyNode;
   readonly #request: QuorumRequest;
-  /**
-   * The body for all nodes but the first. A hedged call sends it after the caller
-   * has had time to change the original.
-   */
-  readonly #laterBody: SendBody;
+  /** A hedged call has a copy, because the caller may change the original meanwhile. */
+  readonly #body: SendBody;
   readonly #isGood: QuorumOptions["isGood"];
   readonly #callerSignal: AbortSignal | undefined;
   readonly #rpcOptions: RpcOptions;
@@ -77,7 +75,7 @@ export class QuorumCall {
     this.#node = node;
     this.#request = request;
     const { body, hedgeMs } = request;
-    this.#laterBody = hedgeMs === undefined ? body : copyJson({ ...body });
+    this.#body = hedgeMs === undefined ? body : copyJson({ ...body }, "body");
     this.#isGood = isGood;
     this.#callerSignal = signal;
     this.#rpcOptions = rpcOptions;
@@ -105,19 +103,20 @@ export class QuorumCall {
     if (dest === undefined) {
       return this.#reject(new TypeError(MISSING_DEST_TEXT));
     }
-    // The original gets the node's warnings about values that JSON loses.
-    const body = this.#askedCount === 0 ? this.#request.body : this.#laterBody;
     this.#askedCount++;
     if (hedgeMs !== undefined) {
       this.#cancelHedge?.();
       this.#cancelHedge = this.#node.after(hedgeMs, () => this.#askNext());
     }
     const options = { ...this.#rpcOptions, signal: this.#rpcController.signal };
+    const { timeoutMs = this.#node.rpcTimeoutMs, deadline = Infinity } =
+      options;
+    const endsAt = Math.min(deadline, this.#node.now() + timeoutMs);
     try {
-      this.#node.rpc(dest, body, (error, reply) => {
+      this.#node.rpc(dest, this.#body, (error, reply) => {
         if (this.#isSettled) return;
         if (error) this.#handleFailure(error);
-        else if (reply) this.#judge({ from: dest, reply });
+        else if (reply) this.#judge({ from: dest, reply }, endsAt);
       }, options);
     } catch (error) {
       if (error instanceof RpcError) this.#handleFailure(error);
@@ -125,8 +124,12 @@ export class QuorumCall {
     }
   }
 
-  /** Shows `isGood` a copy of an answer. A synchronous verdict takes effect at once. */
-  #judge(answer: Answer): void {
+  /**
+   * Shows `isGood` a copy of an answer. A synchronous verdict takes effect at once.
+   *
+   * @param deadline The end of the RPC's time limit, which the verdict must keep too.
+   */
+  #judge(answer: Answer, deadline: number): void {
     if (this.#isGood === undefined) return this.#handleVerdict(answer, true);
     let verdict: boolean | PromiseLike<boolean>;
     try {
@@ -135,14 +138,20 @@ export class QuorumCall {
       return this.#reject(error);
     }
     if (!isThenable(verdict)) return this.#handleVerdict(answer, verdict);
-    Promise.resolve(verdict).then(
+    const { signal } = this.#rpcController;
+    awaitWithinLimits(this.#node, verdict, { deadline, signal }).then(
       (isGood) => this.#handleVerdict(answer, isGood),
       (error) => this.#reject(error),
     );
   }
 
-  #handleVerdict(answer: Answer, isGood: boolean): void {
+  #handleVerdict(answer: Answer, isGood: boolean | typeof TIMED_OUT): void {
     if (this.#isSettled) return;
+    if (isGood === TIMED_OUT) {
+      const text =
+        `isGood has not judged the reply from ${answer.from} in time`;
+      return this.#handleFailure(new RpcError(ErrorCode.timeout, text));
+    }
     if (!isGood) {
       return this.#handleFailure(new RejectedReplyError(answer.from));
     }

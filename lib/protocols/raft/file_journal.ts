@@ -4,20 +4,19 @@
  * @module
  */
 import {
-  closeSync,
-  copyFileSync,
   existsSync,
-  fsyncSync,
   mkdirSync,
-  openSync,
   readdirSync,
   readFileSync,
   renameSync,
   statSync,
-  writeFileSync,
 } from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import { platform } from "node:process";
+import { basename, join, resolve } from "node:path";
+import { argv } from "node:process";
+import { isObject } from "../../util/is_object.ts";
+import { orElse } from "../../util/or_else.ts";
+import { appendDurably, copyDurably, replaceDurably } from "./durable_files.ts";
+import { lockJournal, type Unlock } from "./file_lock.ts";
 import type { Journal } from "./journal.ts";
 import { summarizeJournal } from "./journal_contents.ts";
 
@@ -38,6 +37,9 @@ interface FileVersion {
  * `append` or `replace` returns. In Deno it needs `--allow-read` and
  * `--allow-write` for the file's directory.
  *
+ * The first write locks the journal against other processes, until
+ * {@linkcode FileJournal.unlock} or the end of the process.
+ *
  * @example
  * ```ts
  * import { FileJournal } from "@gyre/node/journal";
@@ -53,16 +55,37 @@ export class FileJournal implements Journal {
   readonly #path: string;
   /** The file's version after this object's last read or write, if known. */
   #version: FileVersion | undefined;
+  /** Set while this object has the lock. */
+  #unlock: Unlock | undefined;
 
   /**
    * Creates the journal without touching the disk. The first write creates the
    * file.
    *
-   * @param path The file's path. Its directory must exist. Only one process at
-   * a time may use the file: writes throw once another process has changed it.
+   * @param path The file's path. Its directory must exist.
    */
   constructor(path: string) {
     this.#path = path;
+  }
+
+  /**
+   * Keeps other processes from writing to the journal.
+   *
+   * @throws {Error} Another process has locked it. The message names that process.
+   */
+  lock(): void {
+    if (this.#unlock !== undefined) return;
+    const [runtime = "", program = runtime] = argv;
+    const holder = `a node of ${basename(program)}`;
+    this.#unlock = withPermissionHint(() =>
+      lockJournal(this.#path, ".lock", holder)
+    );
+  }
+
+  /** Lets other processes write to the journal. */
+  unlock(): void {
+    this.#unlock?.();
+    this.#unlock = undefined;
   }
 
   read(): readonly string[] {
@@ -77,6 +100,7 @@ export class FileJournal implements Journal {
   }
 
   append(line: string): void {
+    this.lock();
     const before = this.#assertUnchanged();
     const shouldExist = this.#version !== undefined &&
       !this.#version.isSetAside;
@@ -85,7 +109,7 @@ export class FileJournal implements Journal {
       throw new Error(`${this.#path} has been removed`);
     }
     this.#version = undefined; // an error may leave a part of the line
-    this.#writeLine(this.#path, "a", line);
+    withPermissionHint(() => appendDurably(this.#path, `${line}\n`));
     const after = this.#readVersion();
     const wasReplaced = before !== undefined && before.inode !== after?.inode;
     if (wasReplaced) {
@@ -100,15 +124,15 @@ export class FileJournal implements Journal {
   }
 
   replace(line: string): void {
+    this.lock();
     this.#assertUnchanged();
-    const tempPath = `${this.#path}.new`;
-    this.#writeLine(tempPath, "w", line);
-    this.#assertUnchanged(); // again, because syncing to disk takes time
-    withPermissionHint(() => renameSync(tempPath, this.#path));
+    withPermissionHint(() =>
+      replaceDurably(this.#path, `${line}\n`, () => {
+        this.#assertUnchanged(); // again, because syncing to disk takes time
+        this.#version = undefined; // an error may come after the rename
+      })
+    );
     this.#version = this.#readVersion();
-    // Sync the directory, or a power cut could undo the rename. Windows can't open
-    // directories.
-    if (platform !== "win32") syncToDisk(dirname(this.#path), "r");
   }
 
   /**
@@ -121,6 +145,7 @@ export class FileJournal implements Journal {
    * has either the old lines or this one, and is never empty.
    */
   setAside(log: (text: string) => void = console.error, line?: string): void {
+    this.lock();
     if (this.#readVersion() === undefined) {
       if (line !== undefined) this.replace(line);
       return;
@@ -131,8 +156,7 @@ export class FileJournal implements Journal {
       if (this.#version) this.#version.isSetAside = true;
     } else {
       // Copy instead of renaming, so that the journal exists at every moment.
-      withPermissionHint(() => copyFileSync(this.#path, backupPath));
-      syncToDisk(backupPath, "r+"); // on Windows, fsync needs write access
+      withPermissionHint(() => copyDurably(this.#path, backupPath));
       this.replace(line);
     }
     const summary = summarizeJournal(new FileJournal(backupPath));
@@ -151,9 +175,9 @@ export class FileJournal implements Journal {
   }
 
   /**
-   * Returns the file's current version. Throws if another process has changed the
-   * file, because two processes must never act as the same Raft member. A
-   * missing file passes the check, as does any file while `#version` is unknown.
+   * Returns the file's current version. Throws if something has changed the
+   * file despite the lock, because two nodes must never act as the same Raft member.
+   * A missing file passes the check, as does any file while `#version` is unknown.
    */
   #assertUnchanged(): FileVersion | undefined {
     const current = this.#readVersion();
@@ -165,10 +189,6 @@ export class FileJournal implements Journal {
     throw new Error(
       `another process has written to ${this.#path}: stop one of the two`,
     );
-  }
-
-  #writeLine(path: string, flags: "a" | "w", line: string): void {
-    syncToDisk(path, flags, (fd) => writeFileSync(fd, `${line}\n`));
   }
 }
 
@@ -204,13 +224,22 @@ export function journalsIn(
   return (nodeId) => new FileJournal(join(path, encodeURIComponent(nodeId)));
 }
 
-/** Splits text into lines, dropping a partial last line left by a crash. */
+/**
+ * Splits text into lines, and drops an unfinished write at the end. An ending that no
+ * crash could have left is returned, so that the reader notices the damage.
+ */
 function splitIntoCompleteLines(text: string): string[] {
-  // The first line is written atomically, so a partial first line means
-  // corruption. Return it, so that the journal is not mistaken for an empty one.
-  const isFirstLinePartial = text !== "" && !text.includes("\n");
-  if (isFirstLinePartial) return [text];
-  return text.split("\n").slice(0, -1);
+  const lines = text.split("\n");
+  const ending = lines.pop() ?? "";
+  // The first line is written atomically.
+  const isDamaged = lines.length === 0 || hasDamagedLineBreak(ending);
+  if (ending !== "" && isDamaged) lines.push(ending);
+  return lines;
+}
+
+/** Whether a text is a whole JSON object, and then a character instead of a line break. */
+function hasDamagedLineBreak(ending: string): boolean {
+  return isObject(orElse(() => JSON.parse(ending.slice(0, -1)), undefined));
 }
 
 /** Returns the first of `path`, `path.2`, `path.3` and so on that doesn't exist. */
@@ -218,21 +247,6 @@ function findUnusedPath(path: string): string {
   let candidate = path;
   for (let n = 2; existsSync(candidate); n++) candidate = `${path}.${n}`;
   return candidate;
-}
-
-/** Opens a file or directory, runs `change` if given, and calls fsync. */
-function syncToDisk(
-  path: string,
-  flags: "a" | "w" | "r" | "r+",
-  change?: (fd: number) => void,
-): void {
-  const fd = withPermissionHint(() => openSync(path, flags));
-  try {
-    change?.(fd);
-    fsyncSync(fd);
-  } finally {
-    closeSync(fd);
-  }
 }
 
 /** Runs a file operation, and adds instructions to Deno's permission errors. */

@@ -163,7 +163,7 @@ export class Forwarder {
   /** Adds details only for nodes that start independently, as only they need founding. */
   get #noLeaderReason(): string {
     const text = "no leader is known";
-    if (!this.#node.startsIndependently) return text;
+    if (this.#node.isToldOfRestarts) return text;
     const reason = this.#founding.waitReason ?? this.#founding.refusalReason;
     return reason ? `${text}: ${reason}` : text;
   }

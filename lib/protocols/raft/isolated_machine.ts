@@ -4,6 +4,7 @@ import { copyJson } from "../../util/copy_json.ts";
 import { describeError } from "../../util/describe_error.ts";
 import { ErrorCode, isRpcError, type RpcError } from "../../util/errors.ts";
 import { requireSync } from "../../util/require_sync.ts";
+import { toJson } from "../../util/to_json.ts";
 import { warnIfAsync } from "../../util/warn_if_async.ts";
 import { logFailure } from "./errors.ts";
 import {
@@ -11,7 +12,6 @@ import {
   type LoggedCommand,
   type MachineObserver,
 } from "./inspection.ts";
-import { toJson, toJsonValue } from "./json_values.ts";
 import type { Result, SavedSessions } from "./sessions.ts";
 import type { StateMachine } from "./state_machine.ts";
 
@@ -89,7 +89,7 @@ export class IsolatedMachine {
 
   #saveState(): string | undefined {
     const state = requireSync(this.#machine.save(), "save");
-    return toJson(this.#node, state, "the result of 'save'");
+    return toJson(state, "save()");
   }
 
   /** Any error other than an `RpcError` is a bug in the machine, and is logged. */
@@ -100,8 +100,7 @@ export class IsolatedMachine {
     }
     try {
       const value = requireSync(this.#machine[method](copyJson(input)), method);
-      const name = `the result of '${method}'`;
-      return { value: toJsonValue(this.#node, value, name) };
+      return { value: copyJson(value, `${method}()`) };
     } catch (error) {
       if (isRpcError(error)) return this.#toRefusal(error);
       logFailure(this.#node, error);
@@ -113,7 +112,7 @@ export class IsolatedMachine {
   #toRefusal({ code, message: text, details }: RpcError): Result {
     if (Object.keys(details).length === 0) return { code, text };
     try {
-      return { code, text, details: copyJson(details) };
+      return { code, text, details: copyJson(details, "details") };
     } catch (error) {
       logFailure(this.#node, error);
       return { code, text };

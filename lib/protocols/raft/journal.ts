@@ -6,7 +6,7 @@ import { type CallbackOwner, warnIfAsync } from "../../util/warn_if_async.ts";
  * Lines of text that outlive the process that writes them. `FileJournal` of
  * `@gyre/node/journal` keeps them in a file.
  *
- * All methods must be synchronous. A replica can't use a journal whose `read` returns
+ * All methods must be synchronous. A replica can't use a journal whose `read` or `lock` returns
  * a promise. If another method returns one, the replica logs a warning: it may then
  * acknowledge a command that a crash loses.
  */
@@ -29,10 +29,17 @@ export interface Journal {
    */
   replace(line: string): void;
   /**
-   * Backs up the lines. Called before an outdated journal is overwritten without
-   * being read.
+   * Backs up the lines. Called before an outdated journal, or that of an earlier
+   * test, is overwritten.
    */
   setAside?(): void;
+  /**
+   * Keeps other processes from writing to the journal, or throws if one is using
+   * it. A replica calls this before it reads the journal.
+   */
+  lock?(): void;
+  /** Ends the lock. Called when the node has closed. */
+  unlock?(): void;
 }
 
 /**
@@ -45,7 +52,7 @@ export interface Journal {
 export function openJournal(
   open: (nodeId: string) => Journal,
   node: CallbackOwner & { readonly nodeId: string },
-): Journal {
+): Required<Journal> {
   const journal = requireSync(open(node.nodeId), "journal");
   return {
     read: () => requireSync(journal.read(), "journal.read"),
@@ -53,6 +60,8 @@ export function openJournal(
     replace: (line) =>
       warnIfAsync(journal.replace(line), "journal.replace", node),
     setAside: () => warnIfAsync(journal.setAside?.(), "journal.setAside", node),
+    lock: () => requireSync(journal.lock?.(), "journal.lock"),
+    unlock: () => warnIfAsync(journal.unlock?.(), "journal.unlock", node),
   };
 }
 

@@ -61,9 +61,9 @@ export function summarizeJournal(
 ): JournalSummary | undefined {
   try {
     const lines = journal.read();
-    const [firstLine] = lines;
-    if (firstLine === undefined) return undefined;
-    const { nodeId, nodeIds } = readOwner(firstLine);
+    const owner = readOwner(lines);
+    if (owner === undefined) return undefined;
+    const { nodeId, nodeIds } = owner;
     const { founders, stored } = openJournalCopy(lines, nodeId, nodeIds);
     if (founders.length === 0) return undefined;
     const cluster = clusterNameOf(clusterIdOf(founders));

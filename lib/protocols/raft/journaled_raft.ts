@@ -1,6 +1,8 @@
 /** Connects a node's Raft to the node's journal. */
 import { describeError } from "../../util/describe_error.ts";
+import { onClosed } from "../../core/node/hooks.ts";
 import type { AnyNode } from "../../core/node/node.ts";
+import { claimJournal } from "./claim_journal.ts";
 import { logFailure, maybeApplied } from "./errors.ts";
 import { clusterIdOf, firstMemberOf, uniqueName } from "./identity.ts";
 import { type Journal, openJournal } from "./journal.ts";
@@ -9,16 +11,6 @@ import { type Member, memberOf } from "./messages.ts";
 import type { ReplicaSettings } from "./options.ts";
 import { Raft, type StoredState } from "./raft.ts";
 import { RaftStorage } from "./storage.ts";
-
-/** Backs up a journal if it supports that, and returns a view that reads as empty. */
-function setAsideAndStartEmpty(journal: Journal): Journal {
-  journal.setAside?.();
-  return {
-    read: () => [],
-    append: (line) => journal.append(line),
-    replace: (line) => journal.replace(line),
-  };
-}
 
 /** The delay before the journal is retried after an error. */
 const JOURNAL_RETRY_MS = 1000;
@@ -56,6 +48,7 @@ export class JournaledRaft {
   readonly #node: AnyNode;
   readonly #settings: ReplicaSettings;
   readonly #onRaftCreated: (raft: Raft, founders: readonly Member[]) => void;
+  #journal: Required<Journal> | undefined;
   #state: OpenedState | undefined;
   /** Set while the journal is failing. */
   #failure: { text: string; retryAtMs: number } | undefined;
@@ -73,6 +66,7 @@ export class JournaledRaft {
     this.#node = node;
     this.#settings = settings;
     this.#onRaftCreated = onRaftCreated;
+    onClosed(node, () => this.#journal?.unlock());
   }
 
   /**
@@ -95,21 +89,13 @@ export class JournaledRaft {
   }
 
   /**
-   * Whether the node can reliably tell a first start from a restart, as it can
-   * under Maelstrom.
-   */
-  get isToldOfRestarts(): boolean {
-    return !this.#node.startsIndependently;
-  }
-
-  /**
-   * The minimum number of members that must store a write. If nodes start
-   * independently, this is a majority of all nodes, because a recovered cluster
+   * The minimum number of members that must store a write. If nodes found
+   * their cluster themselves, this is a majority of all nodes, because a recovered cluster
    * begins with a single member.
    */
   get minCopies(): number {
-    const { startsIndependently, nodeIds } = this.#node;
-    return startsIndependently ? Math.floor(nodeIds.length / 2) + 1 : 1;
+    const { isToldOfRestarts, nodeIds } = this.#node;
+    return isToldOfRestarts ? 1 : Math.floor(nodeIds.length / 2) + 1;
   }
 
   /** Whether a message carries this node's cluster id. Always false for a blank node. */
@@ -168,8 +154,8 @@ export class JournaledRaft {
   }
 
   #load(): OpenedState {
-    const { nodeId, nodeIds, isRestarted, isJournalOutdated } = this.#node;
-    const { isToldOfRestarts } = this;
+    const { nodeId, nodeIds, isRestarted, isInTest } = this.#node;
+    const { isToldOfRestarts } = this.#node;
     // Under Maelstrom, the founders are known in advance. Elsewhere, the nodes
     // must first agree on the founders.
     const founders = isToldOfRestarts ? nodeIds.map(firstMemberOf) : [];
@@ -185,9 +171,9 @@ export class JournaledRaft {
       };
     }
     const storage = this.#useJournal(() => {
-      const opened = openJournal(journal, this.#node);
-      const usable = isJournalOutdated ? setAsideAndStartEmpty(opened) : opened;
-      return new RaftStorage(usable, id, founders, nodeIds);
+      this.#journal ??= openJournal(journal, this.#node);
+      const usable = claimJournal(this.#journal, this.#node);
+      return new RaftStorage(usable, id, founders, nodeIds, isInTest);
     });
     // The stored id and founders take precedence, unless the journal was empty.
     return {

@@ -43,7 +43,7 @@ function buildLargestMessage(node: AnyNode, command: SessionCommand): string {
       entries: [{ term: LARGEST_NUMBER, command }],
       leaderCommit: LARGEST_NUMBER,
       round: LARGEST_NUMBER,
-      cluster: node.startsIndependently ? LONGEST_RANDOM_NAME : undefined,
+      cluster: node.isToldOfRestarts ? undefined : LONGEST_RANDOM_NAME,
     },
   });
 }

@@ -69,7 +69,7 @@ export class Rejoining {
     // An uncommitted configuration can be lost when the leader changes.
     const isAdmitted = log.members.includes(id) &&
       log.membersIndex <= commitIndex;
-    const mayHaveBeenReplaced = this.#node.startsIndependently &&
+    const mayHaveBeenReplaced = !this.#node.isToldOfRestarts &&
       leader === undefined;
     if (isAdmitted && !mayHaveBeenReplaced) return;
     const hello: Hello = {

@@ -2,6 +2,7 @@
 import type { Message } from "../../core/rpc/message.ts";
 import type { AnyNode, RpcOptions } from "../../core/node/node.ts";
 import { optionsOrEmpty } from "../../util/call_form.ts";
+import { copyJson } from "../../util/copy_json.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { FORMS } from "./call_forms.ts";
@@ -12,7 +13,6 @@ import { Founding } from "./founding.ts";
 import { clusterIdOf, uniqueName } from "./identity.ts";
 import { IsolatedMachine } from "./isolated_machine.ts";
 import { JournaledRaft } from "./journaled_raft.ts";
-import { toJsonValue } from "./json_values.ts";
 import { LauncherLink } from "./launcher_link.ts";
 import { LeaderRequests } from "./leader_requests.ts";
 import {
@@ -180,7 +180,7 @@ export class Replica<Command, Query> {
    */
   command(command: Command, limits: RpcOptions = {}): Promise<unknown> {
     FORMS.command.check(arguments, this.#node);
-    return this.#withCopy(command, "the command", (copy) => {
+    return this.#withCopy(command, "command", (copy) => {
       const number = this.#nextCommandNumber++;
       this.#unsettledNumbers.add(number);
       return this.#forwarder.send(
@@ -198,7 +198,7 @@ export class Replica<Command, Query> {
   ): Promise<unknown> {
     let copy: unknown;
     try {
-      copy = toJsonValue(this.#node, value, name);
+      copy = copyJson(value, name);
     } catch (error) {
       const text = errorMessage(error);
       return Promise.reject(new RpcError(ErrorCode.malformedRequest, text));
@@ -224,7 +224,7 @@ export class Replica<Command, Query> {
       number: rangeStart + number,
       settled: rangeStart + oldestUnsettled,
     };
-    if (!this.#node.startsIndependently) {
+    if (this.#node.isToldOfRestarts) {
       return { session, ...numbers, command };
     }
     this.#processName ??= uniqueName(this.#node.random);
@@ -243,7 +243,7 @@ export class Replica<Command, Query> {
    */
   read(query: Query, limits: RpcOptions = {}): Promise<unknown> {
     FORMS.read.check(arguments, this.#node);
-    return this.#withCopy(query, "the query", (copy) =>
+    return this.#withCopy(query, "query", (copy) =>
       this.#forwarder.send(
         () => ({ query: copy }),
         { ...optionsOrEmpty(limits), readOnly: true },
@@ -268,7 +268,7 @@ export class Replica<Command, Query> {
     }
     if (isJoinAttemptDue) {
       this.#rejoining.requestAdmissionIfNeeded();
-      if (this.#node.startsIndependently) this.#founding.tick();
+      if (!this.#node.isToldOfRestarts) this.#founding.tick();
     }
     if (!this.#hasTickedRaft && this.#shouldStartFirstElection) raft.campaign();
     else raft.tick();
@@ -306,10 +306,10 @@ export class Replica<Command, Query> {
    * depose that leader.
    */
   get #shouldStartFirstElection(): boolean {
-    const { isRestarted, startsIndependently } = this.#node;
+    const { isRestarted, isToldOfRestarts } = this.#node;
     const { startCount, raft } = this.#journaled.ensureOpen();
     const isFirstProcess = !isRestarted && startCount === 1;
-    const mayDeposeLeader = startsIndependently && raft.currentTerm > 0;
+    const mayDeposeLeader = !isToldOfRestarts && raft.currentTerm > 0;
     return this.#isFirstNode && isFirstProcess && !mayDeposeLeader;
   }
 

@@ -1,8 +1,7 @@
 /** Stores the persistent state of a member (figure 2 of the Raft paper) in a journal. */
 import { firstMemberOf } from "./identity.ts";
 import type { Journal } from "./journal.ts";
-import { show } from "../../core/rpc/message.ts";
-import { isSameList } from "../../util/is_same_list.ts";
+import { FORMAT, readRecords, seal } from "./journal_lines.ts";
 import { Log } from "./log.ts";
 import {
   type Entry,
@@ -12,27 +11,19 @@ import {
 } from "./messages.ts";
 import type { StoredState } from "./raft.ts";
 
-const LATEST_FORMAT = 3;
-/** The format without the field `founders`. */
-const FORMAT_WITHOUT_FOUNDERS = 2;
-/** The original format, which has neither `founders` nor `format`. */
-const FIRST_FORMAT = 1;
-
-// Line numbers, for error messages.
-const STATE_LINE = 1;
-const FIRST_CHANGE_LINE = 2;
-
 /** The journal's first line: the whole state. */
 interface PersistentState {
   format: number;
   /** Number of processes that have used the journal. */
   starts: number;
+  /** Whether all of those processes ran in a test. A new test may then start afresh. */
+  isOfTest?: true | undefined;
   /** The node and its cluster: "n1 of n1,n2,n3". */
   node: string;
   member: Member;
   /**
-   * The cluster's initial configuration; empty until the node joins a cluster. If
-   * absent, the founders are the first incarnations of all nodes.
+   * The cluster's initial configuration; empty until the node joins a cluster. Formats
+   * 1 and 2 lack it: their founders are the first incarnations of all nodes.
    */
   founders?: readonly Member[] | undefined;
   currentTerm: number;
@@ -60,6 +51,8 @@ export class RaftStorage {
   readonly #written: PersistentState;
   /** False if the next save must rewrite the journal, as after a failed write. */
   #mayAppend = false;
+  /** The checksum of the journal's last line. */
+  #checksum = 0;
 
   /**
    * Loads the journal, increments its start count, and rewrites it as a single
@@ -68,7 +61,8 @@ export class RaftStorage {
    * @param member The member's id if the journal is empty.
    * @param founders The initial configuration if the journal is empty.
    * @param nodeIds The ids of all nodes.
-   * @throws {Error} The journal has a line that is not JSON, belongs to another
+   * @param isInTest Whether this process runs in a test.
+   * @throws {Error} The journal is damaged, belongs to another
    * node, or has an unknown format. The journal is left unchanged.
    */
   constructor(
@@ -76,24 +70,26 @@ export class RaftStorage {
     member: Member,
     founders: readonly Member[],
     nodeIds: readonly string[],
+    isInTest: boolean = false,
   ) {
     this.#journal = journal;
     const log = new Log(founders);
     const owner = formatOwner(serverOf(member), nodeIds);
-    const defaultFounders = nodeIds.map(firstMemberOf);
     this.#written = replay(journal.read(), owner) ?? {
-      format: LATEST_FORMAT,
+      format: FORMAT,
       starts: 0,
+      isOfTest: true,
       node: owner,
       member,
-      // Omitting the default founders lets `#rewriteJournal` use the older format.
-      founders: isSameList(founders, defaultFounders) ? undefined : founders,
+      founders,
       currentTerm: 0,
       snapshot: log.snapshot,
       entries: [],
     };
-    this.founders = this.#written.founders ?? defaultFounders;
+    this.founders = this.#written.founders ?? nodeIds.map(firstMemberOf);
+    this.#written.format = FORMAT;
     this.#written.starts++;
+    if (!isInTest) this.#written.isOfTest = undefined;
     this.#rewriteJournal();
     log.restore(this.#written.snapshot);
     for (const entry of this.#written.entries) log.append(entry);
@@ -146,7 +142,9 @@ export class RaftStorage {
     };
     // If `append` throws, it may leave a partial line, so the flag stays false.
     this.#mayAppend = false;
-    this.#journal.append(JSON.stringify(change));
+    const { line, checksum } = seal(change, this.#checksum);
+    this.#journal.append(line);
+    this.#checksum = checksum;
     this.#mayAppend = true;
     applyChange(written, change);
   }
@@ -179,12 +177,9 @@ export class RaftStorage {
 
   #rewriteJournal(): void {
     this.#mayAppend = false;
-    // Use the older format where possible, so that older Gyre versions can read
-    // the journal.
-    this.#written.format = this.#written.founders
-      ? LATEST_FORMAT
-      : FORMAT_WITHOUT_FOUNDERS;
-    this.#journal.replace(JSON.stringify(this.#written));
+    const { line, checksum } = seal(this.#written);
+    this.#journal.replace(line);
+    this.#checksum = checksum;
     this.#mayAppend = true;
   }
 }
@@ -193,13 +188,24 @@ function formatOwner(nodeId: string, nodeIds: readonly string[]): string {
   return `${nodeId} of ${nodeIds.toSorted().join(",")}`;
 }
 
-/** Returns the node that a journal belongs to. Throws if its first line is damaged. */
-export function readOwner(
-  firstLine: string,
-): { nodeId: string; nodeIds: string[] } {
-  const state: PersistentState = JSON.parse(firstLine);
-  const [nodeId, nodeIds] = state.node.split(" of ") as [string, string];
-  return { nodeId, nodeIds: nodeIds.split(",") };
+/** The node that a journal belongs to, and the kind of run that wrote it. */
+export interface JournalOwner {
+  nodeId: string;
+  nodeIds: string[];
+  isOfTest: boolean;
+}
+
+/**
+ * Returns a journal's owner; `undefined` for an empty journal.
+ *
+ * @throws {Error} The first line is damaged, or has an unknown format.
+ */
+export function readOwner(lines: readonly string[]): JournalOwner | undefined {
+  const [state] = readRecords(lines.slice(0, 1)) as Partial<PersistentState>[];
+  if (state === undefined) return undefined;
+  const [nodeId = "", nodeIds = ""] = String(state.node).split(" of ");
+  const isOfTest = state.isOfTest === true;
+  return { nodeId, nodeIds: nodeIds.split(","), isOfTest };
 }
 
 /** Rebuilds the state from a journal's lines; `undefined` for an empty journal. */
@@ -207,16 +213,14 @@ function replay(
   lines: readonly string[],
   owner: string,
 ): PersistentState | undefined {
-  const [firstLine, ...changeLines] = lines;
-  if (firstLine === undefined) return undefined;
-  // A damaged line may be any JSON, even `null`. The owner check below rejects it.
-  const state = parseLine<PersistentState | null>(firstLine, STATE_LINE);
-  checkFormat(state?.format ?? FIRST_FORMAT);
-  const changes = changeLines.map((line, i) =>
-    parseLine<Change>(line, FIRST_CHANGE_LINE + i)
-  );
-  if (state?.node !== owner) {
-    const found = state?.node ?? "an unknown node";
+  // Any other JSON fails the check of the owner.
+  const [state, ...changes] = readRecords(lines) as [
+    PersistentState?,
+    ...Change[],
+  ];
+  if (state === undefined) return undefined;
+  if (state.node !== owner) {
+    const found = state.node ?? "an unknown node";
     throw new Error(
       `the journal belongs to ${found}, not to ${owner}: use a separate journal for each node, and new ones for each cluster`,
     );
@@ -230,24 +234,4 @@ function applyChange(state: PersistentState, change: Change): void {
   state.votedFor = change.votedFor;
   state.entries.length = change.same;
   for (const entry of change.entries) state.entries.push(entry);
-}
-
-/** Throws if the format is unknown, as when a newer Gyre version wrote the journal. */
-function checkFormat(format: number): void {
-  if ([FIRST_FORMAT, FORMAT_WITHOUT_FOUNDERS, LATEST_FORMAT].includes(format)) {
-    return;
-  }
-  const found = show(format);
-  throw new Error(
-    `the journal has format ${found}, but this version reads only formats up to ${LATEST_FORMAT}: use the version that wrote it, or a new journal in a new cluster`,
-  );
-}
-
-function parseLine<T>(line: string, lineNumber: number): T {
-  try {
-    return JSON.parse(line);
-  } catch (cause) {
-    const text = `line ${lineNumber} of the journal is not JSON: ${show(line)}`;
-    throw new Error(text, { cause });
-  }
 }

@@ -32,7 +32,7 @@ import {
   type Message,
   show,
 } from "../../core/rpc/message.ts";
-import { idOf } from "../../core/node/hooks.ts";
+import { avoidOldIdsAfterRestart, idOf } from "../../core/node/hooks.ts";
 import {
   type AnyNode,
   type LogLevel,
@@ -128,6 +128,13 @@ const INIT_CLIENT = "c0";
  */
 const chooseNewest: Chooser = { int: (count) => count - 1 };
 
+/** A node that gets its `init` from a `TestNode`, and so has certainly not run before. */
+class FirstProcess extends Node {
+  override get isToldOfRestarts(): boolean {
+    return true;
+  }
+}
+
 /**
  * A node under test. It receives only `init`, the replies of services, and the
  * messages that a test delivers. Time passes only when a test advances it.
@@ -191,13 +198,17 @@ export class TestNode {
     this.#services = new Map(Object.entries(allServices));
     const nodeRandom = new Random(seed, `numbers ${nodeId}`);
     const { random = () => nodeRandom.fraction() } = nodeOptions;
-    this.node = new Node({
+    this.node = new (init ? FirstProcess : Node)({
       ...nodeOptions,
+      firstMsgId: nodeOptions.firstMsgId ?? 0,
       random,
       replyLimitMs,
       log,
       clock: this.clock,
     });
+    if (nodeOptions.firstMsgId === undefined) {
+      avoidOldIdsAfterRestart(this.node);
+    }
     this.node.connect({ send: (line) => this.#capture(line) });
     const process = new SetUpProcess({
       random: new Random(seed, `node ${nodeId}`),

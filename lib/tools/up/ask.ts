@@ -1,8 +1,13 @@
 /** `gyre ask`: sends one request to a node of a cluster on NATS. */
-import { type Body, decode } from "../../core/rpc/message.ts";
+import {
+  type Body,
+  decodeForRouting,
+  type Message,
+} from "../../core/rpc/message.ts";
 import { deferred } from "../../util/deferred.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { parseVerbatim, stringifyExact } from "../../util/exact_json.ts";
 import type { Connection } from "../../protocols/nats/connection.ts";
 import { Endpoint } from "../../protocols/nats/endpoint.ts";
 import { notRunning, type Subjects } from "../../protocols/nats/subjects.ts";
@@ -19,7 +24,8 @@ const PING_MS = 3000;
  * @param subjects The cluster's subjects.
  * @param dest The id of the node.
  * @param body The request's body, without its `msg_id`.
- * @returns The reply's body, even if it is an error.
+ * @returns The reply's body, even if it is an error. Its numbers keep their digits:
+ * see {@linkcode parseVerbatim}.
  */
 export async function ask(
   connection: Connection,
@@ -34,7 +40,10 @@ export async function ask(
     connection,
     subjects,
     src,
-    (line) => incoming.resolve(decode(line).body),
+    (line) => {
+      decodeForRouting(line); // the endpoint drops an invalid line
+      incoming.resolve((parseVerbatim(line) as Message).body);
+    },
   );
   await openForReplies(endpoint, connection);
   try {
@@ -50,7 +59,7 @@ export async function ask(
     );
     if (pingFailure !== undefined) return pingFailure;
 
-    const line = JSON.stringify({ src, dest, body: { ...body, msg_id: 1 } });
+    const line = stringifyExact({ src, dest, body: { ...body, msg_id: 1 } });
     endpoint.send(line, { dest, msgId: 1 });
     return await withTimeout(incoming.promise, TIMEOUT_MS, noReply(dest));
   } catch (error) {

@@ -1,6 +1,7 @@
 /** The part of a cluster that one `gyre up` runs: nodes, services, and perhaps a server. */
 import process from "node:process";
 import type { LineProcess } from "../process/line_process.ts";
+import type { Unlock } from "../../protocols/raft/file_lock.ts";
 import type { Settings } from "../../protocols/raft/settings.ts";
 import { Admission } from "../../protocols/nats/admission.ts";
 import {
@@ -8,7 +9,6 @@ import {
   ConnectionFailure,
   connectTo,
 } from "../../protocols/nats/connection.ts";
-import { labelJournal } from "./journal_label.ts";
 import { Launcher, type LauncherOptions } from "./launcher.ts";
 import {
   forgetLogin,
@@ -18,6 +18,7 @@ import {
 } from "../../protocols/nats/login.ts";
 import type { RecoverValue } from "../../protocols/nats/recover_value.ts";
 import { Recovery } from "./recovery.ts";
+import { reserveJournal } from "./reserve_journal.ts";
 import { startServer } from "./server.ts";
 import { serveServices } from "./services.ts";
 import { SpentValues } from "./spent_values.ts";
@@ -70,6 +71,8 @@ export class Host {
   #server: LineProcess | undefined;
   #connection: Connection | undefined;
   readonly #nodes = new Map<string, HostedNode>();
+  /** The functions that release the nodes' journals. */
+  readonly #reservations: Unlock[] = [];
 
   /** @param connect Opens the connection to the server. Tests replace it. */
   constructor(options: HostOptions, connect: typeof connectTo = connectTo) {
@@ -79,7 +82,7 @@ export class Host {
 
   /** Starts everything, and waits for the nodes' replies to `init`. */
   async start(): Promise<void> {
-    const { cluster, only, isNew, workload, journals } = this.#options;
+    const { cluster, only, journals } = this.#options;
     const subjects = new Subjects(cluster);
     const connection = await this.#connect();
     this.#connection = connection;
@@ -93,8 +96,10 @@ export class Host {
       );
     }
     const restartedIds = await admission.start();
-    if (journals && workload) {
-      for (const id of only) labelJournal(journals, id, workload, isNew);
+    if (journals !== undefined) {
+      for (const id of only) {
+        this.#reservations.push(reserveJournal(journals, id, this.#options));
+      }
     }
     await this.#startServices(connection, subjects, admission);
     await Promise.all(
@@ -180,13 +185,10 @@ export class Host {
       subjects,
       (line, endpoint) => admission.admitOrRefuse(first, line, endpoint),
     );
-    // Nodes on other hosts can outlive the services, so warn about that.
-    if (only.length < nodeIds.length) {
-      report(
-        "services",
-        `${services.join(", ")} run here; their data is lost when this ends`,
-      );
-    }
+    report(
+      "services",
+      `${services.join(", ")} run here; their data is lost when this ends`,
+    );
   }
 
   /** Connects to the NATS server. If none runs and Gyre may start one, it does. */
@@ -215,6 +217,7 @@ export class Host {
     await Promise.all(
       [...this.#nodes.values()].map(({ launcher }) => launcher.stop()),
     );
+    for (const release of this.#reservations.splice(0)) release();
     await this.#connection?.close();
     await this.#server?.stop();
   }

@@ -4,7 +4,7 @@ import { LineProcess } from "../process/line_process.ts";
 import type { ProcessExit } from "../process/machine.ts";
 import type { Settings } from "../../protocols/raft/settings.ts";
 import { LAUNCHER } from "../../protocols/raft/status.ts";
-import { decode, type Message } from "../../core/rpc/message.ts";
+import { decodeForRouting, type Message } from "../../core/rpc/message.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 import { ErrorCode, type RpcError } from "../../util/errors.ts";
 import type { Connection } from "../../protocols/nats/connection.ts";
@@ -160,7 +160,13 @@ export class Launcher {
       SILENT_MS,
     );
     const { maxMessageBytes } = this.#connection;
-    this.#write(initLine(id, nodeIds, { isRestarted, isNew, maxMessageBytes }));
+    this.#write(
+      initLine(id, nodeIds, {
+        isRestarted,
+        isJournalOutdated: isNew,
+        maxMessageBytes,
+      }),
+    );
   }
 
   /**
@@ -224,7 +230,7 @@ export class Launcher {
     const quoted = line.slice(0, QUOTED_LENGTH);
     let message: Message;
     try {
-      message = decode(line);
+      message = decodeForRouting(line);
     } catch (error) {
       return print(`not a message: ${errorMessage(error)}: ${quoted}`);
     }

@@ -203,12 +203,11 @@ export class Recovery {
 
   /** Sets the old journal aside, so that the node joins the successor without data. */
   #join(): void {
-    const { id, directory, print } = this.#options;
     if (!this.state.journal) {
       return this.#skip("the cluster has a new id: leave it out");
     }
     this.state.journal = undefined;
-    journalsIn(directory)(id).setAside(print);
+    this.#setAside();
   }
 
   /**
@@ -217,12 +216,9 @@ export class Recovery {
    * @param newestNode The node with the newest journal, for the warning.
    */
   #createSuccessor(newestNode: string | undefined): void {
-    const { id, directory, nodeIds, print } = this.#options;
+    const { id, nodeIds, print } = this.#options;
     const old = this.#read();
-    journalsIn(directory)(id).setAside(
-      print,
-      buildSuccessorJournal(old, id, nodeIds),
-    );
+    this.#setAside(buildSuccessorJournal(old, id, nodeIds));
     this.state.journal = toRaftState(this.#read());
     const { lastIndex, lastTerm } = old.stored.log;
     const newer = newestNode === undefined || newestNode === id
@@ -231,6 +227,17 @@ export class Recovery {
     print(
       `warning: the cluster continues from this journal, which ends at entry ${lastIndex} of term ${lastTerm}${newer}. Acknowledged writes that only other nodes had are missing, and writes that were never acknowledged may take effect`,
     );
+  }
+
+  /** @param line The first line of the new journal, unless it is to be empty. */
+  #setAside(line?: string): void {
+    const { id, directory, print } = this.#options;
+    const journal = journalsIn(directory)(id);
+    try {
+      journal.setAside(print, line);
+    } finally {
+      journal.unlock(); // the node's process needs the lock
+    }
   }
 
   /** Reads the journal without changing it. */

@@ -3,7 +3,9 @@ import {
   maelstromServices,
   type Service,
 } from "../../testing/maelstrom/services.ts";
-import { decode } from "../../core/rpc/message.ts";
+import { keepsValue } from "../../core/rpc/exact_numbers.ts";
+import { decodeForRouting, type Message } from "../../core/rpc/message.ts";
+import { parseVerbatim } from "../../util/exact_json.ts";
 import { Random } from "../../util/random.ts";
 import type { Connection } from "../../protocols/nats/connection.ts";
 import { Endpoint } from "../../protocols/nats/endpoint.ts";
@@ -41,9 +43,9 @@ export async function serveServices(
 
 /** Answers a request. The endpoint drops an invalid one, as Maelstrom's services do. */
 function answer(endpoint: Endpoint, service: Service, line: string): void {
-  const request = decode(line);
-  const { src, body: { msg_id } } = request;
-  const body = service.handle(request);
+  const { src, body: { msg_id } } = decodeForRouting(line);
+  // Nodes in other languages may store numbers that JavaScript would change.
+  const body = service.handle(parseVerbatim(line, keepsValue) as Message);
   if (body === undefined || msg_id === undefined) return;
   endpoint.reply(src, { ...body, in_reply_to: msg_id });
 }

@@ -7,6 +7,7 @@
  * the highest spent number of each cluster is all that must be stored.
  */
 import { join } from "node:path";
+import { replaceDurably } from "../../protocols/raft/durable_files.ts";
 import { FileJournal } from "../../protocols/raft/file_journal.ts";
 import {
   clusterOf,
@@ -102,7 +103,7 @@ export class SpentValues {
     if (higher.length === 0) return;
     Object.assign(this.numbers, Object.fromEntries(higher));
     try {
-      new FileJournal(this.#path).replace(JSON.stringify(this.numbers));
+      replaceDurably(this.#path, `${JSON.stringify(this.numbers)}\n`);
     } catch (error) {
       const message = errorMessage(error);
       this.#options.print(

@@ -63,7 +63,47 @@ test("up: a workload runs in Gyre itself, under a name that includes its variant
     programFor("txn-rw-register -- --on raft").workload,
     "txn-rw-register --on raft",
   );
-  assertEquals(programFor("lin-kv -- --journal").journals, undefined);
+});
+
+test("up: Raft nodes get a journal unless the user declines, and other nodes get none", () => {
+  const usual = (workload: string) => join("gyre-data", "gyre", workload);
+  const expected = {
+    "lin-kv": usual("lin-kv"),
+    "txn-list-append": usual("txn-list-append"),
+    "kafka -- --log raft": usual("kafka"),
+    "txn-rw-register -- --on=raft": usual("txn-rw-register"),
+    "lin-kv --cluster shop": join("gyre-data", "shop", "lin-kv"),
+    "lin-kv --journals data": "data",
+    "lin-kv --in-memory": undefined,
+    "kafka": undefined,
+    "txn-rw-register -- --on gossip": undefined,
+    "broadcast --in-memory": undefined,
+  };
+  for (const [line, directory] of Object.entries(expected)) {
+    const { journals, args } = programFor(line);
+    assertEquals(journals, directory, line);
+    assertEquals(
+      args.filter((arg) => arg.startsWith("--journal")),
+      directory ? [`--journal=${directory}`] : [],
+    );
+  }
+});
+
+test("up: options about the data that can't take effect are refused", async () => {
+  assertEquals(
+    await errorsOf(up, [
+      "lin-kv --in-memory --journals d",
+      "lin-kv --in-memory -- --journal d",
+      "kafka --journals d",
+      "--in-memory -- ./node",
+    ]),
+    [
+      "gyre up: --in-memory keeps no journals, but d is given for them: leave out one of the two",
+      "gyre up: --in-memory keeps no journals, but d is given for them: leave out one of the two",
+      "gyre up: --journals needs Raft: these nodes of kafka store no state",
+      "gyre up: --in-memory is for Gyre's own nodes: a program decides itself where it keeps its data",
+    ],
+  );
 });
 
 test("up: a program of the user follows the dashes", () => {
@@ -122,13 +162,13 @@ test("up: a recovery needs one of the nodes, its journal, and no --new", async (
       "lin-kv --recover n1",
       "lin-kv --recover n9@k3x9",
       "lin-kv --recover n1@k3x9 --new",
-      "lin-kv --recover n1@k3x9",
+      "lin-kv --recover n1@k3x9 --in-memory",
     ]),
     [
       "gyre up: --recover must be a node and the id of its cluster, such as n2@k3x9, got 'n1': start the nodes without it, and gyre status prints the value",
       "gyre up: --recover names n9, which is not one of the nodes n1,n2,n3",
       "gyre up: --recover keeps the data, and --new starts without it: leave out one of them",
-      "gyre up: --recover needs the journals: add -- --journal DIR for a workload, or --journals DIR for a program",
+      "gyre up: --recover needs the journals: use a workload with Raft and without --in-memory, or add --journals DIR for a program",
     ],
   );
 });

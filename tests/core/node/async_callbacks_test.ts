@@ -1,10 +1,11 @@
-/** Async functions in the arguments of `retry` and `kv.update`. */
+/** Async functions in the arguments of `retry`, `kv.update` and the fan-outs. */
 import { assertEquals, assertRejects } from "@std/assert";
 import {
   ErrorCode,
   retry,
   type RetryOptions,
   RpcError,
+  rpcQuorum,
 } from "../../../lib/mod.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 
@@ -65,4 +66,72 @@ Deno.test("update awaits an async `retryIf`", async () => {
   const update = () => test.node.kv("lin-kv").update("k", () => 1, options);
   await Promise.all([assertRejects(update, RpcError), test.advance(4000)]);
   assertEquals(test.sent().length, 1);
+});
+
+const never = () => new Promise<never>(() => {});
+
+/** Returns the error of a call whose callback never returns, and the time that the call took. */
+async function endOf(
+  call: (test: TestNode, signal: AbortSignal) => Promise<unknown>,
+  abortAtMs = 10_000,
+) {
+  const test = new TestNode(() => {});
+  const controller = new AbortController();
+  test.node.after(abortAtMs, () => controller.abort("aborted"));
+  let end;
+  call(test, controller.signal)
+    .catch((error) => end = [error.code ?? `${error}`, test.node.now()]);
+  await test.advance(10_000);
+  assertEquals(test.clock.timers, 0);
+  return end;
+}
+
+Deno.test("each limit of retry ends a pending `retryIf`", async () => {
+  const attempt = () => Promise.reject(new Error("no"));
+  for (
+    const [options, expected, abortAtMs] of [
+      [{}, ["Error: no", 4000]],
+      [{ timeoutMs: 100 }, ["Error: no", 100]],
+      [{ totalMs: 200 }, ["Error: no", 200]],
+      [{ deadline: 300 }, ["Error: no", 300]],
+      [{ totalMs: Infinity }, ["aborted", 50], 50],
+    ] as const
+  ) {
+    const end = await endOf(
+      ({ node }, signal) =>
+        retry(node, attempt, { ...options, signal, retryIf: never }),
+      abortAtMs,
+    );
+    assertEquals<unknown>(end, expected);
+  }
+});
+
+Deno.test("the time limit and the signal of update end its pending function", async () => {
+  const update = ({ node }: TestNode, signal: AbortSignal) =>
+    node.kv("lin-kv").update("k", never, { timeoutMs: 100, signal });
+  assertEquals<unknown>(await endOf(update), [ErrorCode.abort, 100]);
+  assertEquals<unknown>(await endOf(update, 50), ["aborted", 50]);
+});
+
+Deno.test("each limit of a fan-out ends a pending `isGood`", async () => {
+  const dests = ["lin-tso"];
+  for (
+    const [options, expected, abortAtMs] of [
+      [{}, [ErrorCode.timeout, 2000]],
+      [{ timeoutMs: 100 }, [ErrorCode.timeout, 100]],
+      [{ deadline: 300 }, [ErrorCode.timeout, 300]],
+      [{}, [ErrorCode.crash, 50], 50],
+    ] as const
+  ) {
+    const end = await endOf(
+      ({ node }, signal) =>
+        rpcQuorum(node, dests, { type: "ts" }, 1, {
+          ...options,
+          signal,
+          isGood: never,
+        }),
+      abortAtMs,
+    );
+    assertEquals<unknown>(end, expected);
+  }
 });

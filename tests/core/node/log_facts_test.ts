@@ -34,7 +34,7 @@ Deno.test("log facts: early reads, mistakes, missing replies and timeouts have t
   ask(INIT);
   node.on("read", () => {});
   ask({ type: "read" });
-  node.rpc("n2", { type: "x", values: new Set() }, () => {});
+  node.rpc("n2", { type: "x" }, () => {}, { timeout: 1 } as object);
   clock.advance(node.rpcTimeoutMs);
   assertEquals(facts, [
     { kind: "early-read" },

@@ -1,92 +1,146 @@
-import { assertEquals, assertStringIncludes } from "@std/assert";
-import fc from "../../support/fast_check.ts";
+/** Values that JSON would replace are refused where they enter the library. */
+import {
+  assertEquals,
+  assertRejects,
+  assertStringIncludes,
+  assertThrows,
+} from "@std/assert";
+import { Gossip, rpcHedged } from "../../../lib/mod.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
+import fc from "../../support/fast_check.ts";
 
-function setUp() {
-  const warnings: string[] = [];
-  const test = new TestNode(() => {}, {
-    log: (level, text) => level === "warn" && warnings.push(text),
-  });
-  return { test, node: test.node, warnings };
+class Account {
+  #balance = 1;
+  withdraw() {
+    return this.#balance--;
+  }
+}
+class Savings extends Account {
+  note = undefined;
+  onChange = () => {};
+}
+const hidden = new WeakMap<object, number>();
+class WithGetter {
+  get balance() {
+    return hidden.get(this);
+  }
 }
 
-Deno.test("a Map in a message gets one warning for each type and field, and is still sent", () => {
-  const { test, node, warnings } = setUp();
-  const map = new Map([["a", 1]]);
-  for (const type of ["gossip", "gossip", "sync"]) {
-    node.send("n2", { type, sums: map, n: 1, seen: new Set([1]) });
-  }
-  assertEquals(warnings, [
-    'mistake: the field "sums" of "gossip" holds a Map, which JSON turns into {}: send Object.fromEntries(map)',
-    'mistake: the field "seen" of "gossip" holds a Set, which JSON turns into {}: send [...set]',
-    'mistake: the field "sums" of "sync" holds a Map, which JSON turns into {}: send Object.fromEntries(map)',
-    'mistake: the field "seen" of "sync" holds a Set, which JSON turns into {}: send [...set]',
-  ]);
-  assertEquals(test.sent()[0]!.body.sums, {});
-});
+/** Each value, with its name and a part of its fix. */
+const LOSSY: [unknown, string, string][] = [
+  [new Map([[1, 2]]), "a Map", "[...map]"],
+  [new Map(), "a Map", "[...map]"],
+  [new Set([1]), "a Set", "[...set]"],
+  [[1].values(), "an iterator", "[...iterator]"],
+  [new Error("no"), "an Error", "String(error)"],
+  [Promise.resolve(1), "a promise", "await it"],
+  [new Account(), "an instance of Account", "toJSON"],
+  [new Savings(), "an instance of Savings", "toJSON"],
+  [new WithGetter(), "an instance of WithGetter", "toJSON"],
+  [/a/, "an instance of RegExp", "toJSON"],
+  [{ toJSON: () => new Set([1]) }, "a Set", "[...set]"],
+  [NaN, "NaN", "finite"],
+  [-Infinity, "-Infinity", "finite"],
+];
 
-Deno.test("replies, RPCs and stored values get that warning, too", async () => {
-  const { test, node, warnings } = setUp();
-  const set = new Set([1]);
-  node.on("read", () => ({ messages: set.values() }));
-  await test.deliver({ src: "c1", body: { type: "read", msg_id: 1 } });
-  node.rpc("n2", { type: "ask", all: [Promise.resolve(1)] }, () => {});
-  node.kv("lin-kv").write("k", set);
-  node.send("n2", {
-    type: "failed",
-    why: { toJSON: 1, error: new Error("no") },
+Deno.test("a message is refused with the path and the fix, wherever the value is", () => {
+  const steps = fc.array(fc.constantFrom("[1]", ".inner", '["a b"]'), {
+    maxLength: 8,
   });
-  await test.advance(0);
-  assertEquals(
-    warnings.map((text) => text.replace("mistake: the field ", "")),
-    [
-      '"messages" of "read_ok" holds an iterator, which JSON turns into {}: send [...iterator]',
-      '"all" of "ask" holds a promise, which JSON turns into {}: await it',
-      '"value" of "write" holds a Set, which JSON turns into {}: send [...set]',
-      '"why" of "failed" holds an Error, which JSON turns into {}: send String(error)',
-    ],
-  );
-});
-
-Deno.test("a Set is found at any depth, and JSON never gets a warning", () => {
-  const nestings = fc.array(fc.constantFrom("array", "object"));
-  fc.assert(fc.property(fc.jsonValue(), nestings, (json, levels) => {
-    const { node, warnings } = setUp();
+  const lossy = fc.constantFrom(...LOSSY);
+  fc.assert(fc.property(fc.jsonValue(), steps, lossy, (json, path, entry) => {
+    const [leaf, name, fix] = entry;
     const nest = (leaf: unknown) =>
-      levels.reduce<unknown>(
-        (inner, level) => level === "array" ? [json, inner] : { inner, json },
-        leaf,
-      );
-    node.send("n2", { type: "x", empty: {}, value: nest({}) });
-    assertEquals(warnings, []);
-    node.send("n2", { type: "x", empty: {}, value: nest(new Set([1])) });
-    assertEquals(warnings.length, 1);
-    assertStringIncludes(warnings[0]!, '"value" of');
+      path.reduceRight<unknown>((inner, step) => {
+        if (step === "[1]") return [json, inner];
+        return step === ".inner" ? { inner, json } : { json, "a b": inner };
+      }, leaf);
+    const test = new TestNode(() => {});
+    test.node.send("n2", { type: "x", none: null, value: nest({}) });
+    const { message } = assertThrows(
+      () => test.node.send("n2", { type: "x", value: nest(leaf) }),
+      TypeError,
+    );
+    assertStringIncludes(message, `'body.value${path.join("")}' is ${name}`);
+    assertStringIncludes(message, fix);
+    assertEquals(test.sent().length, 1);
   }));
 });
 
-Deno.test("a value with toJSON gets no warning, whatever it holds", () => {
+Deno.test("values that lose nothing are sent", () => {
+  class Marker {
+    describe() {
+      return "#1 of its kind";
+    }
+  }
   class Sums extends Map {
     toJSON = () => [...this];
   }
+  class Public extends Account {
+    owner = "ann";
+  }
   const cycle = { self: {}, seen: new Set([1]), toJSON: () => 1 };
   cycle.self = cycle;
-  const { node, warnings } = setUp();
-  node.send("n2", { type: "x", empty: {}, sums: new Sums(), cycle });
-  assertEquals(warnings, []);
+  const values = [
+    ...[new Marker(), Object.create(null), { gone: undefined }, [], null],
+    ...[new Sums(), cycle, new Public(), new Date(0), Object(1), Object(true)],
+    Object.assign(new Error("no"), { code: 1 }),
+  ];
+  const test = new TestNode(() => {});
+  test.node.send("n2", { type: "x", values });
+  const expected = JSON.parse(JSON.stringify(values));
+  assertEquals(test.sent()[0]?.body["values"], expected);
 });
 
-Deno.test("an object that JSON doesn't empty gets no warning", () => {
-  const { node, warnings } = setUp();
-  const error = Object.assign(new Error("no"), { code: 1 });
-  node.send("n2", { type: "x", list: [], empty: {}, error });
-  assertEquals(warnings, []);
+Deno.test("a long path is shortened, and deep nesting is no problem", () => {
+  let value: unknown = new Set();
+  for (let depth = 0; depth < 2000; depth++) value = [value];
+  const { node } = new TestNode(() => {});
+  const send = () => node.send("n2", { type: "x", value });
+  const { message } = assertThrows(send, TypeError, "[0]' is a Set");
+  assertStringIncludes(message, "'body.value[0]");
+  assertEquals(message.length < 200, true);
 });
 
-Deno.test("a node gives at most 100 warnings", () => {
-  const { node, warnings } = setUp();
-  for (let n = 0; n < 101; n++) {
-    node.send("n2", { type: `type ${n}`, seen: new Set() });
+Deno.test("a reply that JSON would change becomes error 13", async () => {
+  for (
+    const [reply, text] of [
+      [{ messages: new Set([1]) }, "'body.messages' is a Set"],
+      [new Account(), "an instance of Account"],
+    ] as const
+  ) {
+    const test = new TestNode((node) => node.on("read", () => reply), {
+      log() {},
+    });
+    await test.deliver({ src: "c1", body: { type: "read", msg_id: 1 } });
+    const [{ body }] = test.sent() as [ReturnType<TestNode["sent"]>[0]];
+    assertEquals(body["code"], 13);
+    assertStringIncludes(`${body["text"]}`, text);
   }
-  assertEquals(warnings.length, 100);
+});
+
+Deno.test("RPCs, stores and gossip refuse such a value, and leave nothing pending", async () => {
+  const test = new TestNode(() => {});
+  const { node } = test;
+  const kv = node.kv("lin-kv");
+  const set = new Set([1]);
+  const gossip = new Gossip<Set<number>>(node, {
+    merge: (delta) => delta,
+    join: (a) => a,
+    full: () => undefined,
+  });
+  assertThrows(() => gossip.add(set), TypeError, "'merge()' is a Set");
+  await Promise.all([kv.write("k", {}), test.advance(1)]);
+  for (
+    const call of [
+      () => node.rpc("n2", { type: "x", set }),
+      () => rpcHedged(node, ["n2", "n3"], { type: "x", set }),
+      () => kv.write("k", set),
+      () => kv.update("k", () => set),
+    ]
+  ) {
+    const refused = assertRejects(call, TypeError, "is a Set");
+    await Promise.all([refused, test.advance(1)]);
+  }
+  assertEquals([node.pendingCount, gossip.unacknowledged], [0, 0]);
 });

@@ -22,6 +22,7 @@ function setUp(override: Override) {
   const clock = new VirtualClock();
   const warnings: string[] = [];
   const node = new Overriding({
+    firstMsgId: 0,
     clock,
     log: (level, text) => level === "warn" && warnings.push(text),
   });

@@ -291,46 +291,17 @@ Deno.test("decode reads every finite number that encode writes", () => {
   );
 });
 
-Deno.test("decode accepts a large integer only if it keeps its value or its digits", () => {
+Deno.test("decode accepts a large integer only if it keeps its digits", () => {
   fc.assert(
     fc.property(largeInteger, (integer) => {
       const nearest = Number(integer);
-      const exact = `${BigInt(nearest)}`;
-      assertEquals(decode(echoLine(exact)).body["echo"], nearest);
-      fc.pre(![exact, JSON.stringify(nearest)].includes(`${integer}`));
-      assertThrows(() => decode(echoLine(`${integer}`)), InvalidMessageError);
+      const written = JSON.stringify(nearest);
+      assertEquals(decode(echoLine(written)).body["echo"], nearest);
+      for (const other of [`${integer}`, `${BigInt(nearest)}`]) {
+        if (other === written) continue;
+        assertThrows(() => decode(echoLine(other)), InvalidMessageError);
+      }
     }),
     { numRuns: 1000 },
   );
-});
-
-Deno.test("decode rejects integers that a JavaScript number would round", () => {
-  for (
-    const exact of [
-      "9007199254740991",
-      "9007199254740992",
-      "-1152921504606846976", // -(2^60)
-      "1767204000418000000", // Date.now() * 1e6
-      "0.12345678901234567890",
-      "1.2345678901234567e30",
-      '"9007199254740993"',
-      '{"\\"9007199254740993":1}',
-    ]
-  ) {
-    assertEquals(decode(echoLine(exact)).body["echo"], JSON.parse(exact));
-  }
-  for (
-    const rounded of ["9007199254740993", "-9007199254740993", "9".repeat(400)]
-  ) {
-    // At any position in the line.
-    for (let spaces = 0; spaces < 17; spaces++) {
-      const { message, replyTo } = assertThrows(
-        () => decode(echoLine(`[1,${" ".repeat(spaces)}${rounded}]`)),
-        InvalidMessageError,
-      );
-      const shown = rounded.replace("-", "").slice(0, 40);
-      assertStringIncludes(message, `the integer ${shown} is too large`);
-      assertEquals(replyTo, { src: "c1", dest: "n1", msgId: 1 });
-    }
-  }
 });

@@ -128,7 +128,12 @@ function setUp(
   const logged: [LogLevel, string][] = [];
   const log = (level: LogLevel, text: string) =>
     void logged.push([level, text]);
-  const node = new Node({ log, replyLimitMs: DAY_MS, ...nodeOptions });
+  const node = new Node({
+    log,
+    replyLimitMs: DAY_MS,
+    firstMsgId: 0,
+    ...nodeOptions,
+  });
   node.on("echo", ({ body }) => ({ echo: body.echo }));
   const input = new Feed();
   const output = new Sink();

@@ -12,6 +12,7 @@ const { log, flush } = stderrLog("info", () => `gyre ${node.nodeId || "-"}`);
 const node = new Node({
   log,
   clock: { ...systemClock, now: () => batchAt ?? realNow() },
+  firstMsgId: 0,
   inputGraceMs: DAY_MS,
 });
 node.on("echo", ({ body }) => ({ echo: body.echo }));

@@ -6,6 +6,7 @@
 import { setImmediate } from "node:timers";
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { callbacks, type LogLevel, MAX_DEPTH, Node } from "../../../lib/mod.ts";
+import { findChangedNumber } from "../../../lib/core/rpc/exact_numbers.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { type Input, type Output, serve } from "../../../lib/core/stdio/mod.ts";
 import { linesOf, NodeProcess } from "../../support/node_process.ts";
@@ -290,7 +291,8 @@ class Oracle {
     }
     if (
       this.#isMessage(message) && depthOf(text) <= MAX_DEPTH &&
-      !hasRoundedInteger(text)
+      // `exact_numbers_test.ts` checks this rule.
+      findChangedNumber(text, message.body) === undefined
     ) {
       counts.received++;
       if (message.body.in_reply_to === undefined) this.#request(message);
@@ -380,15 +382,6 @@ class Oracle {
 /** JSON without its strings. */
 const withoutStrings = (json: string) =>
   json.replace(/"(?:[^"\\]|\\.)*"/gs, "");
-
-/** Whether JSON has an integer that a JavaScript number would round. */
-function hasRoundedInteger(json: string): boolean {
-  const numbers = withoutStrings(json).match(/\d[\d.eE+-]*/g) ?? [];
-  return numbers.some((text) =>
-    /^\d{16,}$/.test(text) && JSON.stringify(Number(text)) !== text &&
-    (Number(text) === Infinity || BigInt(Number(text)) !== BigInt(text))
-  );
-}
 
 /** Returns the nesting depth of JSON text. */
 function depthOf(json: string): number {
@@ -501,7 +494,7 @@ export async function converse(seed: number, lines: number): Promise<Outcome> {
     if (/stopped|failed/.test(text)) problems.push(text);
   };
   const problems: string[] = [];
-  const node = new Node({ clock, rpcTimeoutMs: 50, log });
+  const node = new Node({ clock, rpcTimeoutMs: 50, log, firstMsgId: 0 });
   callbacks(node);
   let rest = "";
   let broken: unknown;

@@ -1,6 +1,12 @@
 /** A node process under faults: blocked pipes, signals, failing handlers and clock changes. */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import {
+  assert,
+  assertEquals,
+  assertStringIncludes,
+  assertThrows,
+} from "@std/assert";
 import { ErrorCode, Node, RpcError, systemClock } from "../../../lib/mod.ts";
+import { FileJournal } from "../../../lib/protocols/raft/file_journal.ts";
 import {
   command,
   type Json,
@@ -372,5 +378,33 @@ test("a node with a journal keeps its state when it is killed", async () => {
     node.child.kill("SIGKILL");
     await node.finished();
   }
+  await Deno.remove(dir, { recursive: true });
+});
+
+test("a journal in use is refused with its holder, until SIGKILL has ended that", async () => {
+  const dir = await Deno.makeTempDir();
+  const start = async () => {
+    const node = new NodeProcess("tests/end_to_end/node/journal_node.ts", dir);
+    await node.init("n1");
+    return node;
+  };
+  const write = { type: "write", key: "x", value: 1 };
+  const first = await start();
+  await askUntilDecided(first, write);
+  const second = await start();
+  await second.request({ ...write, value: 2, msg_id: 3 });
+  const { text } = (await second.until("c1", 3)).at(-1).body;
+  assertStringIncludes(text, "is in use by a node of journal_node.");
+  assertStringIncludes(text, `(process ${first.child.pid})`);
+  // This process may be another runtime than the nodes.
+  assertThrows(() => new FileJournal(`${dir}/n1`).replace(""), Error, "in use");
+  assertEquals((await askUntilDecided(first, write)).type, "write_ok");
+
+  first.child.kill("SIGKILL");
+  await first.finished();
+  const read = await askUntilDecided(second, { type: "read", key: "x" });
+  assertEquals(read.value, 1);
+  second.child.kill("SIGKILL");
+  await second.finished();
   await Deno.remove(dir, { recursive: true });
 });

@@ -16,6 +16,7 @@ const MAIN_CASES = [
   "unanswered RPC",
   "SIGTERM",
   "SIGSTOP",
+  "journal in use",
   "closed stdout",
 ];
 

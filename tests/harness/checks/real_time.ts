@@ -12,6 +12,7 @@ export const REAL_TIME: Checks = {
     full: tests("tools/up/*.system"),
     short: tests(
       "tools/up/crashes.system",
+      "tools/up/data.system",
       "tools/up/direct.system",
       "tools/up/frozen_server.system",
       "tools/up/server_restart.system",

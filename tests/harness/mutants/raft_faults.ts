@@ -3,6 +3,7 @@
  * be found by simulation: `deno task verify mutants`.
  */
 import { ErrorCode, RpcError } from "../../../lib/util/errors.ts";
+import { Node } from "../../../lib/core/node/node.ts";
 import { JournaledRaft } from "../../../lib/protocols/raft/journaled_raft.ts";
 import { Log } from "../../../lib/protocols/raft/log.ts";
 import {
@@ -445,7 +446,10 @@ export const RAFT_FAULTS: Readonly<Record<string, () => Repair>> = {
 /** Faults that only show if a node loses its disk, and isn't told that it has restarted. */
 export const WIPE_FAULTS: Readonly<Record<string, () => Repair>> = {
   "a server believes its launcher that it is new": () =>
-    replaceGetter(JournaledRaft.prototype, "isToldOfRestarts", () => true),
+    replace(Node.prototype, "connect", (node, connect) => (transport) => {
+      Object.defineProperty(node, "isToldOfRestarts", { value: true });
+      connect(transport);
+    }),
   "a server without data takes the place of its predecessor": () =>
     replace(JournaledRaft.prototype, "enter", (member, enter) => (founders) => {
       const server = serverOf(member.ensureOpen().raft.id);

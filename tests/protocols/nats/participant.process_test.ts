@@ -114,16 +114,13 @@ test("participant: a replaced node gets no more messages, and is closed", async 
   assertEquals([node.stats().received, client.isClosed()], [1, true]);
 });
 
-test("init: only the first start of a new cluster has a message number", () => {
-  const numberOf = (isNew: boolean, isRestarted: boolean) =>
-    JSON.parse(
-      initLine("n1", ["n1"], { isNew, isRestarted, maxMessageBytes: 1 }),
-    ).id;
-  assertEquals([
-    numberOf(true, false),
-    numberOf(true, true),
-    numberOf(false, false),
-  ], [0, undefined, undefined]);
+test("init: it never looks like that of a test, and says if the journal is outdated", () => {
+  const options = { isRestarted: false, maxMessageBytes: 1 };
+  const [usual, outdated] = [options, { ...options, isJournalOutdated: true }]
+    .map((one) => JSON.parse(initLine("n1", ["n1"], one)));
+  assertEquals([usual.id, outdated.id], [undefined, undefined]);
+  assertEquals(usual.body.journal_outdated, undefined);
+  assertEquals(outdated.body.journal_outdated, true);
 });
 
 /** With this address, no call can get as far as the network. */

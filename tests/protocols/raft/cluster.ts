@@ -29,6 +29,8 @@ const MAX_LATENCY_MS = 10;
 
 /** Fields of `init` that depend on the launcher. */
 export interface Launch {
+  /** Whether the message has an `id`, as at the start of a run of Maelstrom. */
+  isNumbered?: boolean;
   restarted?: boolean;
   max_message_bytes?: number;
   journal_outdated?: boolean;
@@ -103,7 +105,7 @@ export class Cluster {
   /** Starts the process of a node, with its journal if it has one, and with the settings of `gyre up`. */
   start(
     id: string,
-    launch: Launch = {},
+    { isNumbered, ...launch }: Launch = {},
     settings?: Settings,
     usesJournal = true,
   ): void {
@@ -122,10 +124,13 @@ export class Cluster {
         if (this.#processes.get(id) === process) this.#deliver(line);
       },
     });
+    const number = isNumbered ? 0 : undefined;
     const names = { node_id: id, node_ids: NODE_IDS };
     const limit = { max_message_bytes: maxBytes };
     const body = { type: "init", msg_id: 0, ...names, ...limit, ...launch };
-    node.receive(JSON.stringify({ src: "launcher", dest: id, body }));
+    node.receive(
+      JSON.stringify({ id: number, src: "launcher", dest: id, body }),
+    );
     if (settings === undefined) return;
     const answer = { type: "raft_launch", ...settings };
     node.receive(JSON.stringify({ src: LAUNCHER, dest: id, body: answer }));

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { assertEquals, assertThrows } from "@std/assert";
 import { FileJournal } from "../../../lib/protocols/raft/file_journal.ts";
 import { test } from "../../support/permissions.ts";
@@ -16,7 +17,7 @@ test("file journal: `read` returns all complete lines", () => {
   assertEquals(journal.read(), ["ä", "b"]);
   journal.replace("d");
   assertEquals(read(), ["d"]);
-  assertEquals([...Deno.readDirSync(dir)].map(({ name }) => name), ["n1"]);
+  assertEquals(existsSync(`${path}.new`), false);
   Deno.removeSync(dir, { recursive: true });
   assertThrows(() => journal.replace("e"), Error, `${path}.new`);
   assertThrows(() => journal.append("e"), Error, path);
@@ -49,7 +50,7 @@ test({
 
 test("file journal: `setAside` logs the cluster and the last entry of each format", () => {
   const dir = Deno.makeTempDirSync();
-  for (const format of [1, 2, 3]) {
+  for (const format of [1, 2, 3, 4]) {
     const clusters = new Set(["n1", "n2", "n3"].map((id) => {
       const recorded = `journals/format-${format}/${id}`;
       Deno.copyFileSync(new URL(recorded, import.meta.url), `${dir}/${id}`);
@@ -106,5 +107,7 @@ test("file journal: after its file is removed, only `replace` creates a new one"
   journal.setAside(() => {}); // is no loss
   journal.append("first");
   assertEquals(journal.read(), ["first"]);
-  for (const file of [path, `${path}.old`]) Deno.removeSync(file);
+  for (const file of [path, `${path}.old`, `${path}.lock`]) {
+    Deno.removeSync(file);
+  }
 });

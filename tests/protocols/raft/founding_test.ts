@@ -173,7 +173,7 @@ Deno.test("founding: a process with a restored journal gets no result of another
 });
 
 Deno.test("founding: nodes without journals replace those of a cluster without an id, one by one", async () => {
-  const cluster = await founded(0, {});
+  const cluster = await founded(0, { isNumbered: true });
   cluster.loses = ({ type }, dest) =>
     type === "raft_introduction" && !upgraded.includes(dest);
   const upgraded: string[] = [];
@@ -181,6 +181,31 @@ Deno.test("founding: nodes without journals replace those of a cluster without a
     await cluster.kill(id);
     upgraded.push(id);
     cluster.start(id, UP, undefined, false);
+    await assertValue(cluster, 1);
+  }
+});
+
+Deno.test("founding: without `restarted` and without journals, restarts lose no write", async () => {
+  for (const seed of SEEDS) {
+    const cluster = new Cluster({ seed });
+    for (const id of NODE_IDS) cluster.start(id);
+    await cluster.advance(1500);
+    await write(cluster, "n1", 1);
+    // If the other two took themselves for new, they would serve an empty store.
+    cluster.pause("n1");
+    await cluster.kill("n2");
+    cluster.start("n2");
+    await cluster.kill("n3");
+    cluster.start("n3");
+    await assertRefuses(cluster, "n2", "n2 has no data");
+  }
+});
+
+Deno.test("founding: without `restarted`, a restarted node gets its data back", async () => {
+  const cluster = await founded(0, {});
+  for (const id of NODE_IDS) {
+    await cluster.kill(id);
+    cluster.start(id, {}, undefined, false);
     await assertValue(cluster, 1);
   }
 });

@@ -115,7 +115,7 @@ Deno.test("replica: a machine may keep a part of a command, and a late follower 
 });
 
 Deno.test("replica: the leader sees the same JSON as its followers", async () => {
-  const value = { at: new Date(0), gone: undefined, list: [NaN, undefined] };
+  const value = { at: new Date(0), gone: undefined, list: [null, undefined] };
   const json = { at: "1970-01-01T00:00:00.000Z", list: [null, null] };
   const inputs: unknown[] = [];
   const answer = (input: unknown) => {
@@ -148,7 +148,7 @@ Deno.test("replica: a command or query that is not JSON gets the definite error 
       );
       assert(error instanceof RpcError);
       assertEquals(error.code, ErrorCode.malformedRequest);
-      assertStringIncludes(error.message, `the ${name} is not JSON`);
+      assertStringIncludes(error.message, `'${name}' is not JSON`);
     }
   }
   assertEquals(machine.commands, []);
@@ -162,7 +162,7 @@ Deno.test("replica: a result that is not JSON becomes error 13", async () => {
   const { error } = await cluster.outcomeOf(cluster.replicas.n2.command(1));
   assert(error instanceof RpcError);
   assertEquals(error.code, ErrorCode.crash);
-  assertStringIncludes(error.message, "the result of 'apply' is not JSON");
+  assertStringIncludes(error.message, "'apply()' is not JSON");
 });
 
 Deno.test("replica: a refusal keeps its details if they are JSON, and its code in any case", async () => {
@@ -192,22 +192,52 @@ Deno.test("replica: a refusal keeps its details if they are JSON, and its code i
   }
 });
 
-Deno.test("replica: a Map in a command, a query, a result or a state gets a warning", async () => {
-  const map = () => ({ map: new Map([[1, 2]]) });
-  const machine = { apply: map, read: map, save: map, restore() {} };
-  const cluster = await Replicas.start(() => machine, { compactAfter: 2 });
-  await cluster.outcomeOf(cluster.replicas.n1.command(map()));
-  await cluster.outcomeOf(cluster.replicas.n1.read(map()));
-  const places = cluster.logs.flatMap((text) =>
-    /^mistake: (.*) holds a Map/.exec(text)?.[1] ?? []
+Deno.test("replica: a command or query that JSON would change gets error 12, with its path", async () => {
+  const machine = recordingMachine();
+  const cluster = await Replicas.start(() => machine);
+  const { n2 } = cluster.replicas;
+  for (
+    const [call, text] of [
+      [() => n2.command({ tags: new Set([1]) }), "'command.tags' is a Set"],
+      [() => n2.command([1, Infinity]), "'command[1]' is Infinity"],
+      [() => n2.read(new Map()), "'query' is a Map"],
+    ] as const
+  ) {
+    const { error } = await cluster.outcomeOf(call());
+    assert(error instanceof RpcError);
+    assertEquals(error.code, ErrorCode.malformedRequest);
+    assertStringIncludes(error.message, text);
+  }
+  assertEquals(machine.commands, []);
+});
+
+Deno.test("replica: a Map in a result becomes error 13", async () => {
+  const apply = () => ({ map: new Map([[1, 2]]) });
+  const cluster = await Replicas.start(() => ({
+    ...recordingMachine(),
+    apply,
+  }));
+  const { error } = await cluster.outcomeOf(cluster.replicas.n2.command(1));
+  assert(error instanceof RpcError);
+  assertEquals(error.code, ErrorCode.crash);
+  assertStringIncludes(error.message, "'apply().map' is a Map");
+});
+
+Deno.test("replica: a Map in the result of `save` is logged, and the log stays whole", async () => {
+  const machines = {} as Record<Id, ReturnType<typeof recordingMachine>>;
+  const save = () => ({ map: new Map([[1, 2]]) });
+  const cluster = await Replicas.start(
+    (id) => machines[id] = { ...recordingMachine(), save },
+    { compactAfter: 1 },
   );
-  assertEquals([...new Set(places)].sort(), [
-    "the command",
-    "the query",
-    "the result of 'apply'",
-    "the result of 'read'",
-    "the result of 'save'",
-  ]);
+  cluster.cutOff = ["n3"];
+  for (const n of [1, 2, 3]) {
+    await cluster.outcomeOf(cluster.replicas.n1.command(n));
+  }
+  cluster.cutOff = [];
+  await cluster.advance(200);
+  assertEquals(machines.n3.commands, [1, 2, 3]);
+  assertStringIncludes(cluster.logs.join(), "'save().map' is a Map");
 });
 
 Deno.test("replica: an async `save` is logged, and never replaces the log with an empty state", async () => {

@@ -27,6 +27,12 @@ function temporary(): string {
   return Deno.makeTempDirSync({ prefix: "gyre-journal-" });
 }
 
+/** Returns the names in a directory, without those of locks. */
+function journalsOf(directory: string): string[] {
+  return [...Deno.readDirSync(directory)].map(({ name }) => name)
+    .filter((name) => !name.includes(".lock")).sort();
+}
+
 /** Processes of `gyre lin-kv` that share a directory, and the network between them. */
 class Processes {
   readonly #directory: string;
@@ -111,8 +117,7 @@ test("lin-kv --journal: acknowledged writes survive killing all nodes at once", 
     }
     assertEquals(await processes.kill(), "");
   }
-  const files = [...Deno.readDirSync(`${directory}/not/there/yet`)];
-  assertEquals(files.map(({ name }) => name).sort(), NODE_IDS);
+  assertEquals(journalsOf(`${directory}/not/there/yet`), NODE_IDS);
   Deno.removeSync(directory, { recursive: true });
 });
 
@@ -204,8 +209,19 @@ test("--journal: a restarted node keeps its state, and a new Maelstrom run start
   assertEquals((await restarted(read))["value"], 2);
   const other = await alone("lin-kv", { journal }, 1);
   assertEquals((await other(read))["code"], 20);
-  const files = [...Deno.readDirSync(journal)].map(({ name }) => name).sort();
-  assertEquals(files, ["n1", "n1.old"]);
+  assertEquals(journalsOf(journal), ["n1", "n1.old"]);
+  Deno.removeSync(journal, { recursive: true });
+});
+
+test("--journal: a test's `init` fails if the journal may hold real data", async () => {
+  const journal = temporary();
+  await alone("lin-kv", { journal });
+  const setUp = await SUBCOMMANDS["lin-kv"]!.load({ ...TIMEOUTS, journal });
+  const test = new TestNode((node) => setUp(node), { init: false });
+  const body = { type: "init", msg_id: 0, node_id: "n1", node_ids: ["n1"] };
+  await test.deliver(JSON.stringify({ id: 0, src: "c0", dest: "n1", body }));
+  assertStringIncludes(`${test.sent()[0]?.body["text"]}`, "another directory");
+  assertEquals(journalsOf(journal), ["n1"]);
   Deno.removeSync(journal, { recursive: true });
 });
 

@@ -1,6 +1,7 @@
 /** Journals of earlier and later versions: see journals/record.ts. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { FileJournal } from "../../../lib/protocols/raft/file_journal.ts";
+import { summarizeJournal } from "../../../lib/protocols/raft/journal_contents.ts";
 import { linKv } from "../../../lib/mod.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 import { test } from "../../support/permissions.ts";
@@ -20,8 +21,8 @@ function copyJournals(format: string): string {
   return directory;
 }
 
-// Commits fc372aa, a57a86f and 2b1b3ab wrote them.
-for (const version of [1, 2, 3]) {
+// Commits fc372aa, a57a86f and 2b1b3ab wrote the first three.
+for (const version of [1, 2, 3, 4]) {
   const format = `format-${version}`;
   test(`journals of ${format}: all acknowledged writes can be read, and new ones are accepted`, async () => {
     const directory = copyJournals(format);
@@ -42,11 +43,11 @@ for (const version of [1, 2, 3]) {
     const formatOf = (id: string) =>
       JSON.parse(new FileJournal(`${directory}/${id}`).read()[0]!).format ?? 1;
     assertEquals(NODE_IDS.map(formatOf), NODE_IDS.map(() => version));
-    const cluster = new Cluster(directory, 1000, version === 3);
+    const cluster = new Cluster(directory, 1000, version >= 3);
     cluster.start(...NODE_IDS);
     assertEquals(await read(cluster), acknowledged);
     for (const id of NODE_IDS) {
-      assertEquals(formatOf(id), Math.max(2, version)); // a cluster without an id needs no newer format
+      assertEquals(formatOf(id), 4);
     }
     // The replaced entry of a former leader does not come back.
     const lost = await cluster.ask("n1", { type: "read", key: "lost" });
@@ -64,6 +65,26 @@ for (const version of [1, 2, 3]) {
   });
 }
 
+test("an older journal stays whole if its rewrite fails, or was cut short before", async () => {
+  const directory = copyJournals("format-2");
+  const path = `${directory}/n1`;
+  const before = Deno.readTextFileSync(path);
+  Deno.mkdirSync(`${path}.new`); // the rewrite fails
+  const test = new TestNode((node) =>
+    linKv(node, { journal: () => new FileJournal(path) })
+  );
+  await test.advance(500);
+  assertEquals(Deno.readTextFileSync(path), before);
+  Deno.removeSync(`${path}.new`);
+  Deno.writeTextFileSync(`${path}.new`, '{"format":4,"sta');
+  const summary = summarizeJournal(new FileJournal(path));
+  await test.advance(600);
+  assertStringIncludes(Deno.readTextFileSync(path), '{"format":4,');
+  assertEquals(summarizeJournal(new FileJournal(path)), summary);
+  await test.node.close();
+  Deno.removeSync(directory, { recursive: true });
+});
+
 test("a journal of a newer format is refused and not changed", async () => {
   const path = Deno.makeTempFileSync({ prefix: "gyre-journal-" });
   const lines = '{"format":99,"node":{"id":"n1"}}\nin another notation\n';
@@ -78,7 +99,7 @@ test("a journal of a newer format is refused and not changed", async () => {
   assertEquals(errors.length, 1);
   assertStringIncludes(
     errors[0]![1],
-    "the journal has format 99, but this version reads only formats up to 3: use the version that wrote it, or a new journal in a new cluster",
+    "the journal has format 99, but this version reads only formats up to 4: use the version that wrote it, or a new journal in a new cluster",
   );
   assertEquals(Deno.readTextFileSync(path), lines);
   Deno.removeSync(path);
@@ -93,7 +114,7 @@ test("a journal that ends within its first line is refused and not changed", asy
     linKv(node, { journal: () => new FileJournal(path) })
   );
   await test.advance(1000);
-  assertStringIncludes(`${test.logged}`, "line 1 of the journal is not JSON");
+  assertStringIncludes(`${test.logged}`, "damaged, as line 1 is not");
   assertEquals(Deno.readTextFileSync(path), before);
   Deno.removeSync(directory, { recursive: true });
 });

@@ -141,7 +141,7 @@ Deno.test("requests: each process of a journal has its own numbers, and names it
   const journal = new MemoryJournal();
   const nodeIds = ["n1", "n2", "n3"];
   new RaftStorage(journal, "n1/0", ["n1/0", "n2/0", "n3/0"], nodeIds);
-  const { raft, tell, hear, sent } = await started({ journal });
+  const { raft, tell, hear, sent } = await started({ journal }, 100);
   assertEquals(raft.role, "follower"); // only a first process campaigns at once
   await hear("appendEntries");
   for (const msg_id of [1, 2]) await tell("write", { msg_id }, "c1");

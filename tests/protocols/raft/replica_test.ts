@@ -188,7 +188,7 @@ Deno.test("replica: a vote is sent only after the journal has it, and is kept af
 Deno.test("replica: a journal that can't be opened is logged once, and clients get error 11", async () => {
   const journal = new MemoryJournal();
   journal.append("{}");
-  const test = counting("n2", 0, journal);
+  const test = counting("n2", 100, journal);
   await test.deliver({ src: "c1", body: { type: "add", by: 1, msg_id: 1 } });
   await test.advance(5000);
   const reason =

@@ -71,7 +71,9 @@ Deno.test("raft, restarts: a new cluster elects a leader without its first node,
   for (const seed of SEEDS) {
     const cluster = new Cluster({ seed });
     // Without the field, Maelstrom may not have started n1 yet.
-    const [launch, ms] = seed < 15 ? [NEW, 3000] : [{}, 13_000];
+    const [launch, ms] = seed < 15
+      ? [NEW, 3000]
+      : [{ isNumbered: true }, 13_000];
     const settings = launch === NEW ? { isNew: true } : undefined;
     cluster.start("n2", launch, settings);
     cluster.start("n3", launch, settings);

@@ -108,14 +108,14 @@ Deno.test("storage: rejects the journal of another node and files that are not j
   );
   new RaftStorage(journal, "n1/0", MEMBERS.toReversed(), NODE_IDS.toReversed()); // the same ones
   assertThrows(
-    () => new RaftStorage(journalOf(["null"]), "n1/0", MEMBERS, NODE_IDS),
+    () => new RaftStorage(journalOf(["{}"]), "n1/0", MEMBERS, NODE_IDS),
     Error,
     "the journal belongs to an unknown node, not to n1 of n1,n2,n3",
   );
   assertThrows(
     () => new RaftStorage(journalOf(["{}", "{cut"]), "n1/0", MEMBERS, NODE_IDS),
     Error,
-    'line 2 of the journal is not JSON: "{cut"',
+    'damaged, as line 2 is not a JSON object: "{cut"',
   );
 });
 
@@ -132,7 +132,7 @@ Deno.test("storage: a line has only the change, and a new cluster replaces all l
   stored.log.truncate(2);
   storage.save(stored);
   const [first, ...changes] = lines();
-  assertEquals(first.format, 2);
+  assertEquals(first.format, 4);
   assertEquals(changes.map(({ same, entries }) => [same, entries]), [
     [0, [{ term: 1 }]],
     [1, [{ term: 2 }]],
@@ -141,7 +141,7 @@ Deno.test("storage: a line has only the change, and a new cluster replaces all l
   storage.enter("n1/a", ["n1/a"]);
   storage.rewriteIfNeeded(stored);
   assertEquals(lines().map(({ format, member }) => [format, member]), [[
-    3,
+    4,
     "n1/a",
   ]]);
 });

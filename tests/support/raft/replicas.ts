@@ -78,7 +78,7 @@ export class Replicas {
     this.replicas[id] = new Replica(node, machine, { journal, ...options });
     node.connect({ send: (line) => this.#deliver(line) });
     const body = { type: "init", msg_id: 0, node_id: id, node_ids: IDS };
-    node.receive(JSON.stringify({ src: "c0", dest: id, body }));
+    node.receive(JSON.stringify({ id: 0, src: "c0", dest: id, body }));
   }
 
   #deliver(line: string): void {

@@ -234,10 +234,13 @@ const CASES: Record<string, [Options, kinds: Cause["kind"][], words?: string]> =
       }),
       ["ignored-conflict"],
     ],
-    "a sum that becomes NaN": [stored("lin-kv", (kv) => kv.write("sum", NaN)), [
-      "null-stored",
-      "operations",
-    ]],
+    "a sum that becomes null": [
+      stored("lin-kv", (kv) => kv.write("sum", null)),
+      [
+        "null-stored",
+        "operations",
+      ],
+    ],
     "a sum with a key for each node, which reads only its own: seq-kv is not blamed":
       [
         {

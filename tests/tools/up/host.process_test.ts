@@ -18,6 +18,9 @@ import {
 } from "../../support/system/fake_processes.ts";
 import { settle, timers } from "./fakes.ts";
 
+const SERVICES =
+  "services: lin-kv, seq-kv, lww-kv, lin-tso run here; their data is lost when this ends";
+
 /** Starts and stops a host. Its first attempt to connect fails with the code `refusal`, if that is given. */
 async function run(options: Partial<HostOptions> = {}, refusal?: string) {
   using _env = withVariables({
@@ -99,18 +102,13 @@ posixTest(
   async () => {
     const all = await run();
     assertEquals([all.reported, all.processes, all.hasServices, all.waits], [
-      ["nats: server"],
+      ["nats: server", SERVICES],
       2,
       true,
       [false],
     ]);
     const first = await run({ only: ["n1"] });
-    assertEquals(
-      first.reported[1]!.endsWith(
-        " run here; their data is lost when this ends",
-      ),
-      true,
-    );
+    assertEquals(first.reported[1], SERVICES);
     const second = await run({ only: ["n2"] });
     assertEquals([
       second.reported,
@@ -127,6 +125,7 @@ posixTest(
     const { reported, processes } = await run({}, "ECONNREFUSED");
     assertEquals([reported, processes], [[
       "nats: localhost:1, started for this cluster",
+      SERVICES,
     ], 3]);
     await assertRejects(() => run({}, "OTHER"), ConnectionFailure);
     for (

@@ -8,8 +8,8 @@ import {
 import { join } from "node:path";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
 import { clusterNameOf } from "../../../lib/protocols/raft/identity.ts";
-import { labelJournal } from "../../../lib/tools/up/journal_label.ts";
 import { describeWait, Recovery } from "../../../lib/tools/up/recovery.ts";
+import { reserveJournal } from "../../../lib/tools/up/reserve_journal.ts";
 import { test } from "../../support/permissions.ts";
 import { folderWith } from "../../support/languages/fakes.ts";
 import { announced } from "../../support/up/announcements.ts";
@@ -126,7 +126,8 @@ test("--recover: a source without data fails, unless a cluster runs", async () =
 test("a journal keeps its workload, unless it is about to be set aside or doesn't exist", () => {
   const directory = join(folderWith(), "journals");
   const label = (workload: string, isNew = false) => {
-    labelJournal(directory, "n1", workload, isNew);
+    const user = { cluster: "gyre", nodeIds, workload, isNew };
+    reserveJournal(directory, "n1", user)();
     return Deno.readTextFileSync(join(directory, "n1.workload"));
   };
   assertEquals([label("a"), label("b")], ["a\n", "b\n"]);
@@ -135,6 +136,21 @@ test("a journal keeps its workload, unless it is about to be set aside or doesn'
   assertEquals([label("b"), label("c", true)], ["b\n", "c\n"]);
   Deno.removeSync(join(directory, "n1.workload"));
   assertEquals(label("d"), "d\n");
+});
+
+test("a journal of other nodes is refused, unless it is about to be set aside", () => {
+  const directory = recorded("n1");
+  const reserve = (nodeIds: string[], isNew = false) =>
+    reserveJournal(directory, "n1", { cluster: "gyre", nodeIds, isNew })();
+  reserve(["n3", "n2", "n1"]);
+  assertThrows(
+    () => reserve(["n1", "n2"]),
+    Error,
+    "has the data of the nodes n1,n2,n3, not of n1,n2",
+  );
+  reserve(["n1", "n2"], true);
+  Deno.writeTextFileSync(join(directory, "n1"), "damaged");
+  reserve(["n1", "n2"]); // the node reports that, and the others run
 });
 
 test("--recover: a wait names the nodes that must start, and those that run another cluster", () => {

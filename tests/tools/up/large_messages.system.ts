@@ -48,7 +48,7 @@ test("a reply that is too long becomes an error", async () => {
   await using server = await Server.start();
   const program = `while read line; do case $line in
     *init*) echo '{"src":"n1","dest":"gyre-up","body":{"type":"init_ok","in_reply_to":0}}';;
-    *) printf '{"src":"n1","dest":"c1","body":{"type":"read_ok","in_reply_to":1,"value":"%01100000d"}}\\n' 0;;
+    *) printf '{"src":"n1","dest":"c1","body":{"type":"read_ok","in_reply_to":%s,"value":"%01100000d"}}\\n' "$(echo "\${line##*:}" | tr -d })" 0;;
   esac; done`;
   await using _up = await Up.start(
     ["--nodes", "n1", "--nats", server.address, "--", "sh", "-c", program],

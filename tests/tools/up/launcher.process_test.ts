@@ -154,8 +154,14 @@ test("launcher: the pause before a restart doubles up to 10 s, unless the node h
     await settle();
   }
   const [init] = await node.input();
-  assertEquals([node.init.id, node.init.body.restarted], [0, false]);
-  assertEquals([init.id, init.body.restarted], [undefined, true]);
+  assertEquals([node.init.body.journal_outdated, node.init.body.restarted], [
+    true,
+    false,
+  ]);
+  assertEquals([init.body.journal_outdated, init.body.restarted], [
+    undefined,
+    true,
+  ]);
   await node.answerInit();
   node.uptime.skip(10_001);
   await node.crash(null);

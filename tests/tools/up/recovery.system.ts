@@ -267,7 +267,11 @@ test("--recover with wrong arguments or without data is refused", async () => {
       [at.args("--recover n2"), 2, /such as n2@k3x9, got 'n2'/],
       [at.args("--recover n9@0"), 2, /names n9, which is not one of/],
       [at.args("--recover n2@0 --new"), 2, /leave out one of them/],
-      [["lin-kv", "--recover", "n2@0", ...at.nats], 2, /needs the journals/],
+      [
+        ["lin-kv", "--in-memory", "--recover", "n2@0", ...at.nats],
+        2,
+        /needs the journals/,
+      ],
       [at.args("--recover n2@0"), 1, /finds no data of n2 in /],
       [
         [

@@ -58,6 +58,8 @@ export function freeAddress(): string {
 interface CommandOptions {
   /** Environment variables. */
   env?: Record<string, string>;
+  /** The working directory; by default a new one. */
+  cwd?: string;
   /** A compiled `gyre` to run in place of the source. */
   binary?: string | undefined;
 }
@@ -65,13 +67,16 @@ interface CommandOptions {
 /** How long a command may take to end by itself or to print a line, in ms. */
 const COMMAND_MS = 30_000;
 
+const MAIN = fileURLToPath(new URL("main.ts", root));
+
 function gyre(
   args: readonly string[],
   { binary, ...options }: Deno.CommandOptions & CommandOptions = {},
 ) {
   return new Deno.Command(binary ?? Deno.execPath(), {
-    args: binary ? [...args] : ["run", "--no-check", "-A", "main.ts", ...args],
-    cwd: root,
+    args: binary ? [...args] : ["run", "--no-check", "-A", MAIN, ...args],
+    // A new directory has no data of an earlier cluster.
+    cwd: Deno.makeTempDirSync({ dir: temporary }),
     stdin: "null",
     stdout: "piped",
     stderr: "piped",

@@ -96,7 +96,7 @@ test("a crashed node is restarted, and requests fail at once meanwhile", async (
 
 test("nodes can use Maelstrom's services", async () => {
   const nats = freeAddress();
-  const node = ["run", "--no-check", "tests/tools/up/nodes/tso.ts"];
+  const node = ["run", "--no-check", import.meta.resolve("./nodes/tso.ts")];
   await using _up = await Up.start(
     ["--nats", nats, "--", Deno.execPath(), ...node],
   );

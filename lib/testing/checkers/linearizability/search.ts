@@ -3,6 +3,10 @@
  * their results.
  */
 import { canonical } from "../../../util/canonical.ts";
+import {
+  describeLostContents,
+  mayHaveLostContents,
+} from "../../../util/lost_contents.ts";
 import type { Finding, HistoryEntry } from "../history.ts";
 import { isReadOnly, type SequentialModel, step } from "./model.ts";
 import { type Call, NEVER, Timeline } from "./timeline.ts";
@@ -100,7 +104,7 @@ function searchWithStrategy<State>(
       choice.nextCandidateIndex++;
       const state = step(model, choice.state, call.entry);
       if (state === undefined) continue;
-      const key = `${timeline.keyAfterRemoving(call)} ${canonical(state)}`;
+      const key = `${timeline.keyAfterRemoving(call)} ${keyOf(state)}`;
       if (visited.has(key)) continue;
       visited.add(key);
       path.push({ choice, taken: call });
@@ -120,6 +124,20 @@ function searchWithStrategy<State>(
       choice = last.choice;
     }
   }
+}
+
+/**
+ * Returns a text that only equal states share.
+ *
+ * @throws {TypeError} JSON would hide a part of the state, so that the search would
+ * skip states that it has never seen.
+ */
+function keyOf(state: unknown): string {
+  const json = canonical(state);
+  if (!mayHaveLostContents(json)) return json;
+  const problem = describeLostContents(state, "state");
+  if (problem === undefined) return json;
+  throw new TypeError(`Cannot compare the model's states as ${problem}`);
 }
 
 /**

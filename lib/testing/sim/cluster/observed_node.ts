@@ -84,6 +84,10 @@ export function createObservedClass(
       return this.#observer.incarnation > 1;
     }
 
+    override get isToldOfRestarts(): boolean {
+      return !this.startsIndependently;
+    }
+
     override on<B = Body>(
       type: string,
       handler: Handler<B>,

@@ -22,7 +22,7 @@ export class Cluster {
   /**
    * @param directory Where the journals are, in a file for each node.
    * @param messageId The number of the first message: 0 in a new cluster.
-   * @param isIndependent Whether nodes start as under `gyre up`, which needs format 3.
+   * @param isIndependent Whether nodes start as under `gyre up`.
    */
   constructor(directory: string, messageId = 0, isIndependent = false) {
     this.#launch = isIndependent ? { restarted: false } : {};
@@ -78,12 +78,17 @@ export class Cluster {
   /** Asks a node, again until it answers without a passing error. */
   async ask(id: string, body: SendBody): Promise<Body> {
     for (let attempt = 0; attempt < 100; attempt++) {
-      const msg_id = this.send(id, body);
-      while (!this.#replies.has(msg_id)) await this.advance(LATENCY_MS);
-      const reply = this.#replies.get(msg_id)!;
+      const reply = await this.askOnce(id, body);
       if (reply["code"] !== 0 && reply["code"] !== 11) return reply;
     }
     throw new Error(`${id} does not answer ${JSON.stringify(body)}`);
+  }
+
+  /** Sends a request, and returns the reply. */
+  async askOnce(id: string, body: SendBody): Promise<Body> {
+    const msg_id = this.send(id, body);
+    while (!this.#replies.has(msg_id)) await this.advance(LATENCY_MS);
+    return this.#replies.get(msg_id)!;
   }
 
   /** Sends a request, and returns its `msg_id`. */

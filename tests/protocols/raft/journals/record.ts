@@ -32,7 +32,7 @@ async function replaceJournal(id: string) {
   await cluster.advance(2000);
 }
 
-const cluster = new Cluster(directory, 0, directory.endsWith("format-3"));
+const cluster = new Cluster(directory, 0, !/format-[12]$/.test(directory));
 cluster.start(...NODE_IDS);
 await write(cluster, 50, ...NODE_IDS);
 cluster.kill("n1"); // which leads
@@ -57,6 +57,7 @@ cluster.start(leader);
 await replaceJournal(followers[0]!);
 await write(cluster, 2, ...NODE_IDS);
 cluster.kill(...NODE_IDS);
+for (const id of NODE_IDS) Deno.removeSync(`${directory}/${id}.lock`);
 Deno.writeTextFileSync(
   `${directory}/acknowledged.json`,
   JSON.stringify(acknowledged, null, 2) + "\n",

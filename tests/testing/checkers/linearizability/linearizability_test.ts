@@ -1,5 +1,5 @@
 /** The findings about registers, and the cost of the search. */
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import {
   checkRegisters,
   isLinearizable,
@@ -115,4 +115,13 @@ Deno.test("linearizability: each set of operations is visited once per state, wi
     2 * 1000 + wholeSearch,
   );
   assertEquals(isLinearizable(history, registerModel, 1500).steps, 1500);
+});
+
+Deno.test("a model whose state is a Map is refused, because all its states would seem equal", () => {
+  const model = {
+    initial: new Map<unknown, unknown>(),
+    step: (state: Map<unknown, unknown>) => state,
+  };
+  const check = () => isLinearizable(historyOf([write(1)]), model);
+  assertThrows(check, TypeError, "'state' is a Map");
 });

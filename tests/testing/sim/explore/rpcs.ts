@@ -259,6 +259,7 @@ class Host {
     this.#clock = new HostClock(clock);
     this.#node = new Class({
       clock: this.#clock,
+      firstMsgId: 0,
       onReap: (report) => this.#account.onReapReport(report),
     });
     this.#account = new RpcOracle({

@@ -179,7 +179,8 @@ test("a failing run keeps its messages, faults, log, first error and mistakes", 
   });
   const { result, logs, notes } = await play((node) => {
     node.on("echo", () => {
-      node.send("lin-kv", { type: "write", key: 1, value: new Map([[1, 2]]) });
+      const body = { type: "write", key: 1, value: {} };
+      Reflect.apply(node.send, node, ["lin-kv", body, "extra"]);
       throw new Error("oops");
     });
   }, engine);
@@ -200,8 +201,7 @@ test("a failing run keeps its messages, faults, log, first error and mistakes", 
     notes,
   ], ["invalid", 410, 410, 2, [{
     node: "n0",
-    text:
-      'the field "value" of "write" holds a Map, which JSON turns into {}: send Object.fromEntries(map)',
+    text: 'argument 3, "extra", is one too many: use node.send(dest, body)',
   }], ["In this run, the nodes had reapIntervalMs 500 (default: none)."]]);
   assertEquals(messages.slice(0, 2), [{
     sentUs: 24768,
@@ -226,7 +226,7 @@ test("a failing run keeps its messages, faults, log, first error and mistakes", 
       { text, sent },
     ) => [text.replace(/\(?file:.*|at \S+:\d+.*/, ""), sent]),
     [["initialized as n0 of n0", 1], [
-      'mistake: the field "value" of "write" holds a Map, which JSON turns into {}: send Object.fromEntries(map)',
+      'mistake: argument 3, "extra", is one too many: use node.send(dest, body)',
       3,
     ]],
   );

@@ -1,0 +1,90 @@
+/** Each number keeps its value on the way through a node, or gets error 12. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { echo } from "../../../lib/mod.ts";
+import { TestNode } from "../../../lib/testing/unit/mod.ts";
+import fc from "../../support/fast_check.ts";
+
+/** Returns the body of the reply to an echo of some JSON. */
+function echoOf(json: string) {
+  const test = new TestNode(echo, { log() {} });
+  test.node.receive(
+    `{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":1,"echo":${json}}}`,
+  );
+  return test.sent()[0]!.body;
+}
+
+/** Returns a number's exact value in units of 10^-1000. */
+function exactValue(literal: string): bigint {
+  const [, whole, fraction = "", exponent = "0"] =
+    /^(-?\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(literal)!;
+  const shift = 1000 + Number(exponent) - fraction.length;
+  return BigInt(whole + fraction) * 10n ** BigInt(shift);
+}
+
+Deno.test("numbers: one that would come back changed gets error 12, wherever it stands", () => {
+  const changed = [
+    ...["1541815603606036480", "9007199254740993", "9".repeat(400)],
+    ...["9007199254740993.0", "1541815603606036480.0", "1.0000000000000001"],
+    ...["1e400", "1E+400", "1e-400", "3e-324", "1.2345678e-320"],
+    ...["0.12345678901234567890", "12345678.1234567891", "0.12345678901234567"],
+    "0.1000000000000000055511151231257827",
+    `1${"0".repeat(23)}`, // it would come back as the float 1e+23
+  ];
+  for (const number of changed) {
+    for (let spaces = 0; spaces < 17; spaces++) {
+      const gap = " ".repeat(spaces);
+      for (const json of [`${gap}-${number}`, `[123456789,${gap}${number}]`]) {
+        const { code, text } = echoOf(json);
+        assertEquals(code, 12, json);
+        assertStringIncludes(`${text}`, `the number ${number.slice(0, 40)} `);
+      }
+    }
+  }
+});
+
+Deno.test("numbers: other spellings of a number are read, and so are strings", () => {
+  const kept = [
+    ...["9007199254740992", "1541815603606036500", "1.5418156036060365e18"],
+    ...["-0", "0e999", "0.000000000000000000", "1.500000000000000000", "1E300"],
+    ...["0.10000000000000001", "4.9E-324", "5.6843418860808015E-14"], // C and Java
+    ...['"9007199254740993"', '{"\\"9007199254740993":"1e400"}'],
+  ];
+  for (const json of kept) {
+    const padded = `[${json},0.30000000000000004]`;
+    assertEquals(
+      JSON.stringify(echoOf(padded)["echo"]),
+      JSON.stringify(JSON.parse(padded)),
+    );
+  }
+});
+
+Deno.test("numbers: a node reads every number that a node writes", () => {
+  const finite = fc.double({ noNaN: true, noDefaultInfinity: true });
+  const number = fc.oneof(finite, fc.bigInt().map(Number));
+  fc.assert(fc.property(number, (value) => {
+    const json = JSON.stringify(value);
+    assertEquals(JSON.stringify(echoOf(json)["echo"]), json);
+  }));
+});
+
+Deno.test("numbers: any literal comes back exactly, or as the float that it spells, or is refused", () => {
+  const literal = fc.stringMatching(
+    /^-?(0|[1-9]\d{0,21})(\.\d{1,21})?(e-?[0-4]?\d{1,2})?$/,
+    { size: "medium" },
+  );
+  fc.assert(
+    fc.property(literal, (json) => {
+      const { code, echo } = echoOf(json);
+      if (code === 12) return;
+      const value = exactValue(json);
+      if (exactValue(JSON.stringify(echo)) === value) return;
+      assert(/[.e]/.test(json) && /[.e]/.test(`${echo}`));
+      const spellings = Array.from(
+        { length: 17 },
+        (_, i) => exactValue((echo as number).toPrecision(i + 1)),
+      );
+      assert(spellings.includes(value));
+    }),
+    { numRuns: 500 },
+  );
+});
