@@ -19,27 +19,27 @@ function decodeEntities(html: string): string {
     .replaceAll("&amp;", "&");
 }
 
-const SCRIPT = /<script[^]*?<\/script>/;
+const CODE = /<script[^]*?<\/script>|<style[^]*?<\/style>/;
 const BETWEEN_TAGS = /(?<=>)[^<]+/;
 const ARIA_LABEL = /(?<= aria-label=")[^"]+/;
-/** Scripts are matched whole, so that their code isn't mistaken for text. */
-const SCRIPT_OR_TEXT = new RegExp(
-  `${SCRIPT.source}|${BETWEEN_TAGS.source}|${ARIA_LABEL.source}`,
+/** Scripts and styles are matched whole, so that their code isn't mistaken for text. */
+const CODE_OR_TEXT = new RegExp(
+  `${CODE.source}|${BETWEEN_TAGS.source}|${ARIA_LABEL.source}`,
   "g",
 );
 
 /**
- * Applies `transform` to every text node and `aria-label` in `html`, leaving tags
- * and scripts intact. Text before the first tag is skipped. `transform` receives and
- * returns unescaped text.
+ * Applies `transform` to every text node and `aria-label` in `html`, leaving tags,
+ * scripts and styles intact. Text before the first tag is skipped. `transform` receives
+ * and returns unescaped text.
  */
 export function mapText(
   html: string,
   transform: (text: string) => string,
 ): string {
-  return html.replace(SCRIPT_OR_TEXT, (part) => {
-    const isScript = part.startsWith("<");
-    if (isScript) return part;
+  return html.replace(CODE_OR_TEXT, (part) => {
+    const isCode = part.startsWith("<");
+    if (isCode) return part;
     const text = decodeEntities(part);
     const transformed = transform(text);
     // Unchanged text is kept as it is, because `escape` doesn't restore every entity.

@@ -14,6 +14,15 @@ export function splitWords(command: string): string[] {
   );
 }
 
+/** Replaces some words by their positions. The replacements must have their quotes. */
+export function replaceWords(
+  command: string,
+  replacements: ReadonlyMap<number, string>,
+): string {
+  let index = 0;
+  return command.replace(WORD, (word) => replacements.get(index++) ?? word);
+}
+
 function unquote(_quoted: string, inSingle?: string, inDouble = ""): string {
   return inSingle ?? inDouble.replace(ESCAPED, "$1");
 }

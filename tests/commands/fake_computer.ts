@@ -50,7 +50,7 @@ export function fakeComputer(
   const folder = folderWith();
   const opened: MachineOptions[] = [];
   const replacement = replaced(computer, {
-    createStore: (workload) => createStore(workload, folder),
+    createStore: (workload, _, env) => createStore(workload, folder, env),
     lackOfNative: () => Promise.resolve(undefined),
     measureCapacity: () => ({
       processes: 9,

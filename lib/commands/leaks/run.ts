@@ -12,6 +12,7 @@ import { saveLeaks } from "../../tools/leaks/report.ts";
 import type { LeakOptions } from "../../tools/leaks/sample.ts";
 import type { LeakResult, NoVerdict } from "../../tools/leaks/verdict.ts";
 import { progressText, verdictLines } from "../../tools/leaks/words.ts";
+import { hideVariables } from "../../tools/report/secrets/command_variables.ts";
 import {
   LEAK_GRADES,
   type StoredLeaks,
@@ -71,7 +72,7 @@ function judgeAndStore(
   // Only in virtual time does Gyre set the date, so only then does a repeat need it.
   const date = test.pace ? test.date : undefined;
   const reportOptions = { ...test, load, isVerbose: invocation.isVerbose };
-  const store = computer.createStore(workload);
+  const store = computer.createStore(workload, ".", invocation.env);
   // The next row of a table would replace the link `store/latest`.
   const shownPath = context.isRow ? store.directory : store.shown();
   const ending = judge(verdict, experiment);
@@ -156,7 +157,7 @@ function toJson(
     challenge,
     seed: test.seed,
     date: test.date,
-    command: shellCommand("gyre leaks", args),
+    command: hideVariables(shellCommand("gyre leaks", args)),
     text,
     // The sample's tables of live memory would be far longer than the rest.
     last: last && { ...last, live: undefined, control: undefined },

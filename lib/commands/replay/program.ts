@@ -1,15 +1,22 @@
 /** Chooses the program of a replay: the run's own, or the one that `--bin` names. */
+import { dirname, join } from "node:path";
 import type { OpenRun } from "../../tools/debugging/stored_run.ts";
 import type { NodeCommand } from "../../tools/languages/runtime.ts";
 import { warnOfForeignFiles } from "../../tools/languages/shared/ownership.ts";
 import { ProgramError } from "../../tools/languages/shared/program_errors.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
+import { ENV_FILE, readEnvFile } from "../../tools/report/secrets/env_file.ts";
 import { UsageError } from "../../util/command_line.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
+import { plainText } from "../../util/plain_text.ts";
+import { HIDDEN } from "../../util/secrets.ts";
 import { build } from "../shared/build.ts";
 import type { Start } from "../shared/challenges/edit_request.ts";
+import { programArguments } from "../shared/challenges/raw_arguments.ts";
 import { withProgramFor } from "../shared/picking/programs.ts";
 import { resolveProgram } from "../shared/program.ts";
+import { shellCommand } from "../shared/suggestions/typed_command.ts";
 import { REPLAY, type ReplayArguments } from "./flags.ts";
 
 /**
@@ -35,16 +42,35 @@ export async function prepareProgram(
   return await withProgramFor(challenge, stored.bin, prepareStored, warn);
 }
 
-function storedProgram({ program, isOwn }: OpenRun): NodeCommand {
+function storedProgram({ program, isOwn, file }: OpenRun): NodeCommand {
   if (!isOwn) {
     throw new UsageError(
       "this run is not in the working directory's store/, so someone else may have chosen its program: name one with --bin, or change the directory",
     );
   }
-  if (program) return program;
+  if (program) return withValues(program, dirname(file));
   throw new UsageError(
     "this run's nodes ran inside the simulator: name a program with --bin, such as main.ts",
   );
+}
+
+/** Restores the values of a program's variables. Runs of earlier versions have them in the program itself. */
+function withValues(program: NodeCommand, directory: string): NodeCommand {
+  const hidden = Object.entries(program.env ?? {})
+    .flatMap(([name, value]) => value === HIDDEN ? [name] : []);
+  if (hidden.length === 0) return program;
+  const env = readEnvFile(directory) ?? {};
+  const missing = hidden.filter((name) => !Object.hasOwn(env, name));
+  if (missing.length === 0) return { ...program, env };
+  const path = join(directory, ENV_FILE);
+  const names = joinWithAnd(missing);
+  const command = shellCommand("--bin", [
+    program.bin,
+    ...programArguments(program.args),
+  ]);
+  throw new UsageError(plainText(
+    `the program needs ${names} from ${path}, which is missing, damaged or another user's: export ${names} in your shell, and add ${command}`,
+  ));
 }
 
 /**

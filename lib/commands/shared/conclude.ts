@@ -15,6 +15,7 @@ import {
 import type { FoundLines } from "../../tools/diagnosis/story/create_story.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import { REPEAT_FILE } from "../../tools/report/store/messages_file.ts";
+import { reopenRun } from "../../tools/report/secrets/private_files.ts";
 import {
   type Conclusion,
   resultsOf,
@@ -150,6 +151,7 @@ async function storeRun(
   const nextSteps = hasFailed ? suggestSteps(run, json, path) : undefined;
   await saveRun(path, run, toConclusion(run, json, nextSteps, path));
   const files = result.files && saveNodeFiles(path, result.files);
+  reopenRun(path, run.invocation.env);
   const directory = relative(".", isRow ? path : shown());
   return { path, directory, files, nextSteps };
 }

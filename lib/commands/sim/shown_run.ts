@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ChosenChallenge } from "../../tools/diagnosis/analysis/summary.ts";
+import { hideVariables } from "../../tools/report/secrets/command_variables.ts";
 import { createStore } from "../../tools/report/store/store.ts";
 import { TimedLogs } from "../../tools/report/store/timed_logs.ts";
 import type { TestOptions } from "../../tools/runner/options.ts";
@@ -41,7 +42,12 @@ export function toShownRun(found: FoundRun, search: SearchCommand): ShownRun {
   return {
     result,
     options,
-    grading: { command, seed, challenge, strict: false },
+    grading: {
+      command: hideVariables(command),
+      seed,
+      challenge,
+      strict: false,
+    },
     durationMs: elapsedMs,
     logs: new TimedLogs(logs),
     blindSpots: searched.facts.blindSpots,
@@ -63,7 +69,7 @@ export function toShownRun(found: FoundRun, search: SearchCommand): ShownRun {
       return repeat.result;
     },
     openStore() {
-      const store = createStore(options.workload, directory);
+      const store = createStore(options.workload, directory, invocation.env);
       writeLogs(store.directory, played);
       return store;
     },

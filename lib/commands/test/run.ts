@@ -7,6 +7,7 @@ import {
 } from "../../tools/diagnosis/analysis/summarize.ts";
 import type { Machine } from "../../tools/process/machine.ts";
 import type { Invocation } from "../../tools/report/invocation.ts";
+import { hideVariables } from "../../tools/report/secrets/command_variables.ts";
 import { findComparableRun } from "../../tools/report/store/results.ts";
 import { isDiskFull, type Store } from "../../tools/report/store/store.ts";
 import { countFrom, TimedLogs } from "../../tools/report/store/timed_logs.ts";
@@ -68,7 +69,7 @@ export async function runTest(
   graded: GradedTest,
   context: RunContext,
 ): Promise<TaskResult<GradedTest>> {
-  const { test, round } = graded;
+  const { test, round, invocation } = graded;
   const start = performance.now();
   const options = {
     ...test,
@@ -82,7 +83,7 @@ export async function runTest(
     ...options,
     core: context.core,
   });
-  const store = computer.createStore(options.workload);
+  const store = computer.createStore(options.workload, ".", invocation.env);
   record(round, { kind: "began", path: store.directory });
   const logs = new TimedLogs();
   const result = await play(options, machine, store.directory, logs, context);
@@ -154,7 +155,7 @@ function hasLimits({ grading, test }: GradedTest): boolean {
 }
 
 function commandLineOf({ args }: GradedTest): string {
-  return shellCommand(TEST.name, args);
+  return hideVariables(shellCommand(TEST.name, args));
 }
 
 /** Returns a context that also tells a watch when the run is stored at `path`. */

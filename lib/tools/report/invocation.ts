@@ -17,7 +17,7 @@ export interface Invocation {
   program: string | undefined;
   /** The time at which the command started, before any build, in ms since 1970. */
   startedMs: number;
-  /** The variables from `--env`, or from a script. A report hides their values. */
+  /** The variables from `--env`, or from a script. Only `env.json` stores their values. */
   env?: NodeCommand["env"];
   isVerbose?: boolean;
   /** They are missing for nodes in the simulator. */

@@ -1,6 +1,6 @@
 /** Control characters and secrets reach neither a terminal nor a report. */
 import { assertEquals, assertThrows } from "@std/assert";
-import { createHider } from "../../../lib/tools/report/pages/secrets.ts";
+import { createHider } from "../../../lib/tools/report/secrets/hider.ts";
 import {
   coloured,
   guardConsole,

@@ -1,18 +1,17 @@
 /** The control characters and secrets of a real node reach neither a terminal nor a report. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
-import { Buffer } from "node:buffer";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
-import { once } from "node:events";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { gunzipSync } from "node:zlib";
-import { answer } from "../../../lib/tools/report/pages/store_server.ts";
 import { inFolder } from "../../support/commands/folder.ts";
 import { latestRun } from "../../support/latest_run.ts";
 import { type Outcome, outcome } from "../../support/outcome.ts";
 import { test } from "../../support/permissions.ts";
+import {
+  everyResponse,
+  pathsIn,
+  recordingIn,
+} from "../../support/report/served.ts";
 import { root } from "../../support/root.ts";
 
 const CONTROL = /(?![\t\n])\p{Cc}/u;
@@ -76,8 +75,7 @@ test("no report has the value of a script's variable, not even in its player", (
       );
       doesNotMatch(html, /sesame/);
       if (line.startsWith("leaks")) continue; // it has no player
-      const [, data] = /id="recording">([^<]*)/.exec(html)!;
-      const recording = gunzipSync(Buffer.from(data!, "base64")).toString();
+      const recording = recordingIn(html);
       doesNotMatch(recording, /sesame/);
       assertEquals(
         JSON.parse(JSON.parse(recording).messages.at(-1).line).body.text,
@@ -86,38 +84,7 @@ test("no report has the value of a script's variable, not even in its player", (
     }
   }));
 
-/** Returns each page that `gyre serve` links to, by its path, with the messages of its player. */
-async function crawl(store: string): Promise<Map<string, string>> {
-  const server = createServer((request, response) =>
-    answer(store, request, response)
-  );
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const { port } = server.address() as AddressInfo;
-  const pages = new Map<string, string>();
-  const paths = new Set(["/", "/tables/"]);
-  try {
-    for (const path of paths) {
-      const response = await fetch(`http://127.0.0.1:${port}${path}`);
-      const text = await response.text();
-      // The manual says that the other files of a run show the values.
-      if (!response.headers.get("content-type")?.startsWith("text/html")) {
-        continue;
-      }
-      const [, data] = /id="recording">([^<]*)/.exec(text) ?? [];
-      const recording = data ? gunzipSync(Buffer.from(data, "base64")) : "";
-      pages.set(path, text + recording);
-      for (const [, link] of text.matchAll(/href="(\/[^"]*)"/g)) {
-        paths.add(link!);
-      }
-    }
-  } finally {
-    server.closeAllConnections();
-    await once(server.close(), "close");
-  }
-  return pages;
-}
-
-test("whichever command has stored a run, no page has a value of --env or of gyre.json", () =>
+test("whichever command has stored a run, no response and no public file has a value of --env or of gyre.json", () =>
   inFolder({
     "echo.ts": refusing("process.env.SAVED + ' ' + process.env.TYPED"),
     "gyre.json": JSON.stringify({
@@ -138,8 +105,14 @@ test("whichever command has stored a run, no page has a value of --env or of gyr
       await gyre(folder, `${line} --env=TYPED=sesame'2`);
     }
     const store = join(folder, "store");
-    const pages = await crawl(store);
+    const pages = everyResponse(store);
     for (const [path, page] of pages) doesNotMatch(page, /sesame/, path);
+    for (const path of pathsIn(store)) {
+      const { isFile, mode } = Deno.statSync(store + path);
+      const isPrivate = mode === null || (mode & 0o077) === 0;
+      if (!isFile || isPrivate) continue;
+      doesNotMatch(Deno.readTextFileSync(store + path), /sesame/, path);
+    }
     const commands = pages.get("/")?.match(/TYPED=\[hidden]/g);
     assertEquals(commands?.length, lines.length + 1); // the table has two runs
   }));

@@ -1,5 +1,5 @@
 /** Moves settings between `gyre.json` and the request for a challenge. */
-import { findSecrets } from "../../../tools/report/pages/secrets.ts";
+import { findSecrets } from "../../../tools/report/secrets/hider.ts";
 import {
   type Arguments,
   type CommandLine,

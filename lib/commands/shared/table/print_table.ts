@@ -1,5 +1,7 @@
 /** Prints a table that has ended, and the commands that change its rows. */
 import process from "node:process";
+import { withoutValues } from "../../../tools/report/secrets/env_file.ts";
+import { createHider } from "../../../tools/report/secrets/hider.ts";
 import { storeSizeLines } from "../../../tools/report/store/size.ts";
 import { saveTable } from "../../../tools/report/store/tables.ts";
 import { paintFor } from "../../../tools/report/terminal/verdict_colour.ts";
@@ -57,7 +59,7 @@ export function printTable<T extends Flags, Options>(
     notes: stdout.isTTY ? [...remarks, ...shownChoices] : shownChoices,
   };
   if (!values.verbose) {
-    layout.storeDetails = () => storeDetails(rows, command);
+    layout.storeDetails = () => storeDetails(rows, values, command);
     layout.columns = stdout.columns || undefined;
   }
   const text = tableLines(rows, layout).join("\n");
@@ -88,16 +90,29 @@ function suggestChoices(
 }
 
 /**
- * Stores the whole table, and returns the command that prints it. Running a row
- * again would not do, because it could end differently even with the same seed.
+ * Stores the whole table without its secrets, and returns the command that prints
+ * it. Running a row again would not do, because it could end differently even with
+ * the same seed.
  */
 function storeDetails(
   rows: readonly EndedRow[],
+  { env: typed = [] }: CommonValues,
   { gyre, round }: { gyre?: string | undefined; round?: Round | undefined },
 ): string | undefined {
   // Without the command that starts Gyre, the user can't be told how to print the file.
   if (!gyre) return undefined;
-  const path = saveTable(tableLines(rows, { gyre }));
+  const hide = createHider(
+    ...typed.map(([name, value]) => ({ env: { [name]: value } })),
+    ...rows.flatMap(({ stated, saved }) => stated ?? saved ?? []),
+  );
+  // Hiding the variables in the labels before the layout keeps the columns straight.
+  const hiddenRows = rows.map((row) => ({
+    ...row,
+    stated: row.stated && withoutValues(row.stated),
+    saved: row.saved && withoutValues(row.saved),
+  }));
+  const text = tableLines(hiddenRows, { gyre }).join("\n");
+  const path = saveTable(hide?.(text) ?? text);
   if (!path) return undefined;
   record(round, { kind: "stored", name: "table", path });
   return shellCommand(gyre, ["show", path]);

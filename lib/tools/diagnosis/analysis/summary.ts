@@ -40,7 +40,7 @@ export interface CheckedLimit {
 
 /** The result of a test. */
 export interface Summary {
-  /** The command line, for a shell. */
+  /** The command line, for a shell. The values of `--env` are hidden. */
   command: string;
   seed: number;
   /** The date on which the virtual clock started; undefined in real time. */

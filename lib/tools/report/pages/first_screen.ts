@@ -12,8 +12,9 @@ import type { ChosenChallenge } from "../../diagnosis/analysis/summary.ts";
 import { plainText } from "../../../util/plain_text.ts";
 import type { Note } from "../../diagnosis/words/note.ts";
 import type { Invocation } from "../invocation.ts";
+import { hideVariables } from "../secrets/command_variables.ts";
+import { createHider } from "../secrets/hider.ts";
 import { LOGO, page } from "./page.ts";
-import { createHider } from "./secrets.ts";
 
 /** A note below the headline. */
 export interface PageNote extends Pick<Note, "text" | "rows"> {
@@ -137,7 +138,10 @@ function noteHtml({ label, text, aside, rows = [] }: PageNote): Html {
 
 function commandHtml([label, command]: [string, string | undefined]): Content {
   if (!command) return "";
-  return markup`<div class="command"><span>${label}</span><code tabindex="0">${command}</code><button class="button small" aria-label="Copy: ${label}" hidden>Copy</button></div>`;
+  // The invocation lacks a value that a later `--env` has overridden.
+  return markup`<div class="command"><span>${label}</span><code tabindex="0">${
+    hideVariables(command)
+  }</code><button class="button small" aria-label="Copy: ${label}" hidden>Copy</button></div>`;
 }
 
 function sectionHtml([title, content]: [string, Content]): Content {

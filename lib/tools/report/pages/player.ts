@@ -2,7 +2,6 @@
  * Embeds the player in a report. The player replays the messages of a test as
  * an animation of the network.
  */
-import { gzipSync } from "node:zlib";
 import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
 import { errorMessage } from "../../../util/describe_error.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";
@@ -12,11 +11,8 @@ import type { LogLine } from "../../diagnosis/words/log_lines.ts";
 import { readAsset } from "../../process/assets.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
-import { record, type TimeRange } from "./recording.ts";
-import type { Hide } from "./secrets.ts";
-
-/** The level of compression. The default takes three times as long, and saves a fifth of the size. */
-const LEVEL = 2;
+import { compressRecording, record, type TimeRange } from "./recording.ts";
+import type { Hide } from "../secrets/hider.ts";
 
 /** Returns the player as HTML. It opens at the first marked message or operation. */
 export function playerPart(
@@ -34,7 +30,7 @@ export function playerPart(
   const { startMs, lanes } = focusOf(result, diagnosis);
   const recording = record(result, logs, startMs, hide);
   // The browser turns this into a trace, so that the test needn't wait for that.
-  const data = compress({
+  const data = compressRecording({
     nodes: nodeIds,
     messages: recording.messages,
     faults: result.causedFaults,
@@ -54,14 +50,6 @@ Press Play to watch them, and the clients' requests and replies. Without latency
 function describeCut({ fromUs, untilUs }: TimeRange): string {
   const [from, to] = [fromUs, untilUs].map((us) => (us / 1e6).toFixed(1));
   return `The player has only those from ${from} to ${to} s; the others would make this page too large.`;
-}
-
-/** Returns a recording as compressed JSON in Base64. */
-function compress(recording: object): string {
-  // The browser puts the JSON into a script element.
-  const json = JSON.stringify(recording).replaceAll("<", "\\u003c");
-  return gzipSync(new TextEncoder().encode(json), { level: LEVEL })
-    .toString("base64");
 }
 
 /** Returns the start of a failure, and the nodes, clients and services in it. */

@@ -1,10 +1,11 @@
 /** Chooses the messages and log lines that a report's player shows. */
+import { gzipSync } from "node:zlib";
 import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
 import { excerpt } from "../../../util/shorten.ts";
 import { type LogLine, logText } from "../../diagnosis/words/log_lines.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
-import type { Hide } from "./secrets.ts";
+import { type Hide, hideInJson } from "../secrets/hider.ts";
 
 /** These limits keep a report small enough for a browser. */
 const MAX_MESSAGES = 20_000;
@@ -16,8 +17,8 @@ const MAX_CHARACTERS = 10_000_000;
  * opens, in µs.
  */
 const LEAD_US = 1_000_000;
-/** Matches a string or a number in JSON. */
-const JSON_SCALAR = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+/** The level of compression. The default takes three times as long, and saves a fifth of the size. */
+const LEVEL = 2;
 
 interface RecordedMessage
   extends Pick<SentMessage, "sentUs" | "src" | "dest" | "line"> {
@@ -126,14 +127,10 @@ function recordLog(
   return { atMs, node, text: hide ? hide(shown) : shown };
 }
 
-/**
- * Hides the secrets in a message. Each string and number is replaced on its
- * own, so that the result is still valid JSON.
- */
-function hideInJson(json: string, hide: Hide): string {
-  return json.replace(JSON_SCALAR, (token) => {
-    const text: string = token.startsWith('"') ? JSON.parse(token) : token;
-    const hidden = hide(text);
-    return hidden === text ? token : JSON.stringify(hidden);
-  });
+/** Returns the player's data as compressed JSON in Base64. */
+export function compressRecording(recording: object): string {
+  // The browser puts the JSON into a script element.
+  const json = JSON.stringify(recording).replaceAll("<", "\\u003c");
+  return gzipSync(new TextEncoder().encode(json), { level: LEVEL })
+    .toString("base64");
 }

@@ -16,7 +16,7 @@ import { PLAIN } from "../terminal/verdict_colour.ts";
 import { drawCharts } from "./charts.ts";
 import { folded, type Report, reportHtml } from "./first_screen.ts";
 import { playerPart } from "./player.ts";
-import { createHider } from "./secrets.ts";
+import { createHider } from "../secrets/hider.ts";
 import { storyScreen } from "./story_screen.ts";
 import { trafficParts } from "./traffic_part.ts";
 

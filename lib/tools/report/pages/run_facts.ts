@@ -3,7 +3,6 @@
  * and its challenge.
  */
 import { splitWords } from "../../../util/shell_words.ts";
-import type { Variables } from "../../languages/runtime.ts";
 import type { StoredLeaks, StoredResults } from "../store/results.ts";
 
 /** The texts that identify a run in the list. */
@@ -17,8 +16,6 @@ export interface RunFacts {
 const OWN_NODES = "Gyre's own nodes";
 const VIRTUAL_TEST = "test, virtual time";
 
-/** Captures the name and the value of a variable. */
-const VARIABLE = /^(\w+)=(.*)$/s;
 /** Matches the `=` in `--bin=node.py`. */
 const FLAG_SEPARATOR = /(?<=^--\w+)=/;
 /** Matches the name of a command. A project may start `gyre sim` as the module `…/sim/cli`. */
@@ -77,19 +74,6 @@ function splitOwnWords(command: string): string[] {
   const end = words.indexOf("--");
   const own = end === -1 ? words : words.slice(0, end);
   return own.flatMap((word) => word.split(FLAG_SEPARATOR));
-}
-
-/**
- * Returns the variables of `--env` in a stored command. It includes those of
- * `gyre.json` and of a project's scripts. A name may occur more than once.
- */
-export function readVariables(command: string): Variables[] {
-  const words = splitOwnWords(command);
-  return words.flatMap((word, index) => {
-    const [, name, value = ""] = VARIABLE.exec(word) ?? [];
-    const isVariable = words[index - 1] === "--env" && name !== undefined;
-    return isVariable ? [{ [name]: value }] : [];
-  });
 }
 
 /** Returns the value of the last `--bin`, or else of the last `--node`. */

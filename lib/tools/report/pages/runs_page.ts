@@ -8,6 +8,9 @@ import { limitedFigures } from "../../diagnosis/analysis/summary.ts";
 import { withWarning } from "../../diagnosis/words/ending_words.ts";
 import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
 import { briefVerdict } from "../../diagnosis/words/headline.ts";
+import type { Variables } from "../../languages/runtime.ts";
+import { hideVariables, readVariables } from "../secrets/command_variables.ts";
+import { createHider, type Hide } from "../secrets/hider.ts";
 import {
   LEAK_WORDS,
   leakEnding,
@@ -18,14 +21,15 @@ import type { StoredRun } from "../store/store.ts";
 import { FIGURES, figureText } from "../text/limits_table.ts";
 import { describeServiceFault } from "../text/service_fault.ts";
 import { LOGO, page } from "./page.ts";
-import { describeRun, readVariables } from "./run_facts.ts";
-import { createHider, type Hide } from "./secrets.ts";
+import { describeRun } from "./run_facts.ts";
 
 /**
  * A run in the list. Maelstrom's own runs and unfinished runs have no results.
  */
 export interface ListedRun extends StoredRun {
   results: StoredResults | StoredLeaks | undefined;
+  /** The contents of `env.json`. */
+  env?: Variables | undefined;
 }
 
 /**
@@ -79,13 +83,15 @@ function safeRunRow(run: ListedRun): Html {
   }
 }
 
-function runRow({ workload, time, results }: ListedRun): Html {
+function runRow({ workload, time, results, env = {} }: ListedRun): Html {
   const url = `/${[workload, time].map(encodeURIComponent).join("/")}/`;
   const facts = results ? describeRun(results) : undefined;
   const test = `${facts?.challenge ?? ""} ${workload}`.trim();
   const verdict = describeVerdict(results);
-  const hide = hiderOf(results?.command ?? "", facts?.program);
-  const command = hide(results?.command ?? "");
+  const stored = results?.command ?? "";
+  // Runs of earlier versions have the values in their command.
+  const hide = hiderOf([env, ...readVariables(stored)], facts?.program);
+  const command = hide(hideVariables(stored));
   const headline = hide(results?.text?.[0] ?? "");
   const cells = [
     markup`<td><a href="${url}">${timeText(time)}</a></td>`,
@@ -100,11 +106,12 @@ function runRow({ workload, time, results }: ListedRun): Html {
   return markup`<tr>${cells}</tr>\n`;
 }
 
-/** Returns a function that hides the values of a command's `--env`, as a report does. */
-function hiderOf(command: string, program: string | undefined): Hide {
-  const hiders = readVariables(command)
-    .flatMap((env) => createHider({ env, program }) ?? []);
-  return (text) => hiders.reduce((visible, hide) => hide(visible), text);
+function hiderOf(
+  sets: readonly Variables[],
+  program: string | undefined,
+): Hide {
+  return createHider(...sets.map((env) => ({ env, program }))) ??
+    ((text) => text);
 }
 
 /** Returns the terminal's words for a verdict, and its colour. */

@@ -1,18 +1,14 @@
 /** Answers the HTTP requests of `gyre serve` from the files of a store. */
-import {
-  createReadStream,
-  existsSync,
-  readdirSync,
-  realpathSync,
-  statSync,
-} from "node:fs";
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { extname, join, sep } from "node:path";
-import { pipeline } from "node:stream/promises";
+import { basename, extname, join, sep } from "node:path";
 import { errorMessage } from "../../../util/describe_error.ts";
+import { ENV_FILE, readEnvFile } from "../secrets/env_file.ts";
 import { readResults } from "../store/results.ts";
 import { storedRuns } from "../store/store.ts";
+import { isTable } from "../store/tables.ts";
 import { filesPage, runsPage } from "./runs_page.ts";
+import { findHider, readHidden } from "./served_files.ts";
 
 const HTML = "text/html; charset=utf-8";
 const TEXT = "text/plain; charset=utf-8";
@@ -29,15 +25,18 @@ const CONTENT_TYPES: Readonly<Record<string, string>> = {
  */
 const LOCAL_HOST = /^(127\.0\.0\.1|localhost)(:\d+)?$/;
 
-/** A page that the server has generated, or the path of a file to send. */
-type Content = { html: string } | { file: string };
+/** A page or a file, without secrets. */
+interface Content {
+  type: string;
+  body: string | Uint8Array;
+}
 
 /** Sends the list of runs, a file, or the entries of a directory. */
-export async function answer(
+export function answer(
   store: string,
   request: IncomingMessage,
   response: ServerResponse,
-): Promise<void> {
+): void {
   const writeHead = (status: number, type: string) =>
     response.writeHead(status, {
       "content-type": type,
@@ -53,15 +52,11 @@ export async function answer(
     const content = findContent(store, path, { wantsFiles: query === "files" });
     if (content === undefined) {
       writeHead(404, TEXT).end("There is no such file. / lists the runs.");
-    } else if ("html" in content) {
-      writeHead(200, HTML).end(content.html);
     } else {
-      const type = CONTENT_TYPES[extname(content.file)] ?? TEXT;
-      await pipeline(createReadStream(content.file), writeHead(200, type));
+      writeHead(200, content.type).end(content.body);
     }
   } catch (error) {
-    if (response.headersSent) response.destroy();
-    else writeHead(500, TEXT).end(errorMessage(error));
+    writeHead(500, TEXT).end(errorMessage(error));
   }
 }
 
@@ -75,25 +70,43 @@ function findContent(
   { wantsFiles }: { wantsFiles: boolean },
 ): Content | undefined {
   if (path === "/") {
-    const runs = storedRuns(store)
-      .map((run) => ({ ...run, results: readResults(store, run) }));
-    return { html: runsPage(runs) };
+    const runs = storedRuns(store).map((run) => ({
+      ...run,
+      results: readResults(store, run),
+      env: readEnvFile(join(store, run.workload, run.time)),
+    }));
+    return { type: HTML, body: runsPage(runs) };
   }
   const target = resolveInStore(store, path);
-  if (target === undefined) return undefined;
+  if (target === undefined || isWithheld(target)) return undefined;
   const stat = statSync(target);
-  if (stat.isFile()) return { file: target };
+  const hide = findHider(realpathSync.native(store), target);
+  if (stat.isFile()) {
+    const type = CONTENT_TYPES[extname(target)] ?? TEXT;
+    return { type, body: readHidden(target, hide) };
+  }
   if (!stat.isDirectory()) return undefined; // such as a pipe, which could block
   if (!wantsFiles && existsSync(join(target, "index.html"))) {
     // The report may be a link, so it must be resolved in the store, too.
     return findContent(store, `${path}/index.html`, { wantsFiles });
   }
-  return { html: filesPage(decodeURIComponent(path), listEntries(target)) };
+  // A node may name a file after a variable.
+  const names = listEntries(target).map((name) => hide?.(name) ?? name);
+  return { type: HTML, body: filesPage(decodeURIComponent(path), names) };
+}
+
+/**
+ * Whether a file must not be served. A table of an earlier version has the values
+ * of `--env`, but belongs to no run that would tell which they are.
+ */
+function isWithheld(path: string): boolean {
+  return basename(path).toLowerCase() === ENV_FILE || isTable(path);
 }
 
 /** Returns the sorted names in a directory. All but plain files end in a slash. */
 function listEntries(directory: string): string[] {
   return readdirSync(directory, { withFileTypes: true })
+    .filter(({ name }) => !isWithheld(name))
     .map((entry) => entry.isFile() ? entry.name : `${entry.name}/`)
     .sort();
 }
@@ -104,8 +117,9 @@ function listEntries(directory: string): string[] {
  */
 function resolveInStore(store: string, path: string): string | undefined {
   try {
-    const file = realpathSync(join(store, decodeURIComponent(path)));
-    return file.startsWith(realpathSync(store) + sep) ? file : undefined;
+    // Only the native function also resolves other spellings, such as short names on Windows.
+    const file = realpathSync.native(join(store, decodeURIComponent(path)));
+    return file.startsWith(realpathSync.native(store) + sep) ? file : undefined;
   } catch {
     // A malformed, missing or unreadable path all get the same answer.
     return undefined;

@@ -17,6 +17,7 @@ import type { SentMessage } from "../../runner/network.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { plainFaults, tableOf } from "../../runner/trace.ts";
+import { withoutValues } from "../secrets/env_file.ts";
 import type { TimedLogs } from "./timed_logs.ts";
 
 /** The name of the file in a run's directory. */
@@ -41,7 +42,10 @@ export interface RunHeader {
   events?: number;
   nodes: readonly string[];
   challenge?: string | undefined;
-  /** The value of `--bin` and its arguments. Nodes in the simulator have none. */
+  /**
+   * The value of `--bin` and its arguments. Nodes in the simulator have none. The
+   * values of its variables are hidden, except in runs of earlier versions.
+   */
   program?: NodeCommand | undefined;
   /** The node that the failure points to. Runs of earlier versions lack it. */
   blame?: Blame | undefined;
@@ -145,7 +149,7 @@ export function writeMessages(
     events: tableOf(result).messages.length + others.length,
     nodes: nodeIds,
     challenge,
-    program: named,
+    program: named && withoutValues(named),
     blame,
     marks,
     stacks: senders?.stacks,

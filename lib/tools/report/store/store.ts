@@ -12,7 +12,10 @@ import {
 import { dirname, join, relative, resolve } from "node:path";
 import { errorCode, errorMessage } from "../../../util/describe_error.ts";
 import { orElse } from "../../../util/or_else.ts";
+import type { Variables } from "../../languages/runtime.ts";
 import { isInside } from "../../languages/shared/folders.ts";
+import { writeEnvFile } from "../secrets/env_file.ts";
+import { closeRun } from "../secrets/private_files.ts";
 import { leadsTo, removeLink, setLink } from "./links.ts";
 
 /** Matches the start of a run's name, such as "20261226T043953". */
@@ -55,14 +58,22 @@ export interface Store {
  *
  * @param parent The directory that contains `store`; by default the working
  * directory.
+ * @param env The variables of `--env`. If they include a secret, other users
+ * can't enter the directory until `reopenRun` is called.
  * @throws {StoreError} The directory can't be created.
  */
-export function createStore(workload: string, parent = ""): Store {
+export function createStore(
+  workload: string,
+  parent = "",
+  env: Variables = {},
+): Store {
   const store = join(parent, "store");
   let time: string;
   try {
     createStoreFolder(store);
     time = createRunFolder(join(store, workload));
+    closeRun(join(store, workload, time), env);
+    writeEnvFile(join(store, workload, time), env);
   } catch (error) {
     const problem = isDiskFull(error)
       ? "the disk is full. Free some space"

@@ -9,13 +9,13 @@ const FOLDER = join("store", "tables");
 const NAME = /\d{8}T[\d.]+Z\.txt$/;
 
 /** Returns the path of the new file, or `undefined` if it can't be written. */
-export function saveTable(lines: readonly string[]): string | undefined {
+export function saveTable(text: string): string | undefined {
   const time = nameAfterTime(Date.now());
   const file = join(FOLDER, `${time}.txt`);
   try {
     createStoreFolder("store");
     mkdirSync(FOLDER, { recursive: true });
-    writeFileSync(file, `${lines.join("\n")}\n`, { flag: "wx" });
+    writeFileSync(file, `${text}\n`, { flag: "wx" });
     return file;
   } catch {
     // Whatever the reason, the caller then prints the whole table instead.
@@ -23,8 +23,13 @@ export function saveTable(lines: readonly string[]): string | undefined {
   }
 }
 
+/** Whether a path has the name of a stored table. */
+export function isTable(path: string): boolean {
+  return NAME.test(path);
+}
+
 /** Returns the text of a stored table, or `undefined` for any other path. */
 export function readTable(path = ""): string | undefined {
-  if (!NAME.test(path)) return undefined;
+  if (!isTable(path)) return undefined;
   return orElse(() => readFileSync(path, "utf8").trimEnd(), undefined);
 }

@@ -1,7 +1,6 @@
 /** The list of `gyre serve`. */
 import { assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
-import { readVariables } from "../../../../lib/tools/report/pages/run_facts.ts";
 import { runsPage } from "../../../../lib/tools/report/pages/runs_page.ts";
 import { quotedForSh, quotedForWindows } from "../../../../lib/util/shell.ts";
 import { testOn } from "../../../support/report/test_on.ts";
@@ -133,8 +132,3 @@ Deno.test("the list hides the values of --env, however the stored command quotes
     }
   }
 });
-
-Deno.test("only --env names a variable in a stored command", () =>
-  assertEquals(readVariables("gyre test A=1 --env B=2 --env -- --env C=3"), [{
-    B: "2",
-  }]));

@@ -1,13 +1,11 @@
 /** The files of a store, and their way to a browser. */
-import type { IncomingMessage, ServerResponse } from "node:http";
 import { dirname, join } from "node:path";
-import { Writable } from "node:stream";
 import { assertEquals } from "@std/assert";
-import { answer } from "../../../../lib/tools/report/pages/store_server.ts";
 import { readLogEnds } from "../../../../lib/tools/report/store/log_ends.ts";
 import { readResults } from "../../../../lib/tools/report/store/results.ts";
 import { readTable } from "../../../../lib/tools/report/store/tables.ts";
 import { temporaryFolder, test } from "../../../support/permissions.ts";
+import { served } from "../../../support/report/served.ts";
 
 const folder = temporaryFolder();
 const TIME = "20261226T043953.123Z";
@@ -19,69 +17,49 @@ function write(name: string, text: string): string {
   return path;
 }
 
-/** Calls the server's handler, without a socket. */
-async function get(url: string, host = "localhost:8080") {
-  const reply = { status: 0, type: "", body: "" };
-  const stream = new Writable({
-    write(chunk, _, done) {
-      reply.body += chunk;
-      done();
-    },
-  });
-  const response = Object.assign(stream, {
-    writeHead(status: number, headers: Record<string, string>) {
-      Object.assign(reply, { status, type: headers["content-type"] });
-      return stream;
-    },
-  });
-  const request = { url, headers: { host } } as IncomingMessage;
-  await answer(
-    join(folder, "store"),
-    request,
-    response as unknown as ServerResponse,
-  );
-  return reply;
+function get(url: string, host?: string) {
+  const { status, type, body } = served(join(folder, "store"), url, host);
+  return { status, type, body };
 }
 
-test("the server sends a run's report, its files by their types, and lists of them", async () => {
+test("the server sends a run's report, its files by their types, and lists of them", () => {
   write(`store/echo/${TIME}/index.html`, "report");
   write(`store/echo/${TIME}/a b.json`, "{}");
   write(`store/echo/${TIME}/node-logs/n0.log`, "log");
   const run = `/echo/${TIME}`;
-  assertEquals(await get(run), {
+  assertEquals(get(run), {
     status: 200,
     type: "text/html; charset=utf-8",
     body: "report",
   });
-  assertEquals(await get(`${run}/a%20b.json`), {
+  assertEquals(get(`${run}/a%20b.json`), {
     status: 200,
     type: "application/json",
     body: "{}",
   });
   assertEquals(
-    (await get(`${run}/node-logs/n0.log`)).type,
+    (get(`${run}/node-logs/n0.log`)).type,
     "text/plain; charset=utf-8",
   );
-  const links = async (url: string) =>
-    (await get(url)).body.match(/(?<=<a href=").*?(?=")/g);
-  assertEquals(await links(`${run}?files`), [
+  const links = (url: string) =>
+    (get(url)).body.match(/(?<=<a href=").*?(?=")/g);
+  assertEquals(links(`${run}?files`), [
     `${run}/a%20b.json`,
     `${run}/index.html`,
     `${run}/node-logs/`,
   ]);
-  assertEquals(await links("/echo"), [`${run}/`]);
-  assertEquals(await links("/"), [`${run}/`, `${run}/?files`]);
+  assertEquals(links("/echo"), [`${run}/`]);
+  assertEquals(links("/"), [`${run}/`, `${run}/?files`]);
 });
 
-test("the server refuses other names of the host, and files outside the store", async () => {
+test("the server refuses other names of the host, and files outside the store", () => {
   write("store/a.txt", "a");
   write("store-old/a.txt", "a");
-  const status = async (url: string, host?: string) =>
-    (await get(url, host)).status;
-  assertEquals(await status("/a.txt", "127.0.0.1"), 200);
-  assertEquals(await status("/a.txt", "localhost.example"), 403);
+  const status = (url: string, host?: string) => (get(url, host)).status;
+  assertEquals(status("/a.txt", "127.0.0.1"), 200);
+  assertEquals(status("/a.txt", "localhost.example"), 403);
   for (const url of ["/../store-old/a.txt", "/b.txt", "/%"]) {
-    assertEquals(await status(url), 404, url);
+    assertEquals(status(url), 404, url);
   }
 });
 

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { createHider } from "../../../../lib/tools/report/pages/secrets.ts";
+import { createHider } from "../../../../lib/tools/report/secrets/hider.ts";
 
 Deno.test("secrets: a value is hidden in a message, and in JSON that quotes the message", () => {
   const forms = (
@@ -45,4 +45,9 @@ Deno.test("secrets: any twelve characters of a value are hidden, and parts that 
       "[hidden] and [hidden]",
     ],
   );
+});
+
+Deno.test("secrets: a short value is hidden after its name, unless it only starts another value", () => {
+  const hide = createHider({ env: { N: "1" } }, { env: { N: "1 2" } })!;
+  assertEquals(hide("N=1, N=10, N=1 2, 1"), "N=[hidden], N=10, N=[hidden], 1");
 });

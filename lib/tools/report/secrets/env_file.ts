@@ -1,0 +1,40 @@
+/** Writes and reads `env.json`, the only file in which Gyre stores the values of `--env`. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { isObject } from "../../../util/is_object.ts";
+import { orElse } from "../../../util/or_else.ts";
+import { HIDDEN } from "../../../util/secrets.ts";
+import type { NodeCommand, Variables } from "../../languages/runtime.ts";
+
+/** The name of the file in a run's directory. */
+export const ENV_FILE = "env.json";
+/** The mode of a file that only its owner can read and write. */
+export const PRIVATE_FILE = 0o600;
+
+/** Writes the file into a new run's directory, unless there are no variables. */
+export function writeEnvFile(directory: string, env: Variables): void {
+  if (Object.keys(env).length === 0) return;
+  const text = `${JSON.stringify(env, undefined, 2)}\n`;
+  writeFileSync(join(directory, ENV_FILE), text, { mode: PRIVATE_FILE });
+}
+
+/** Returns a run's variables, or `undefined` if the file is missing, unreadable or damaged. */
+export function readEnvFile(directory: string): Variables | undefined {
+  const path = join(directory, ENV_FILE);
+  const env = orElse(() => JSON.parse(readFileSync(path, "utf8")), undefined);
+  return isVariables(env) ? env : undefined;
+}
+
+function isVariables(env: unknown): env is Variables {
+  return isObject(env) &&
+    Object.values(env).every((value) => typeof value === "string");
+}
+
+/** Returns a program as a run's other files store it: with only the names of its variables. */
+export function withoutValues<Program extends Pick<NodeCommand, "env">>(
+  program: Program,
+): Program {
+  if (!program.env) return program;
+  const hidden = Object.keys(program.env).map((name) => [name, HIDDEN]);
+  return { ...program, env: Object.fromEntries(hidden) };
+}

@@ -1,0 +1,22 @@
+import { assertEquals } from "@std/assert";
+import {
+  hideVariables,
+  readVariables,
+} from "../../../../lib/tools/report/secrets/command_variables.ts";
+import { quoted } from "../../../../lib/util/shell.ts";
+
+const commandOf = (line: string) => line.split(" ").map(quoted).join(" ");
+
+Deno.test("only --env names a variable in a command, and a hidden value is none", () => {
+  const line =
+    "gyre test A=1 --env B=2 --env=C=3=4 --env D=[hidden] --env -- --env E=5";
+  assertEquals(readVariables(commandOf(line)), [{ B: "2" }, { C: "3=4" }]);
+});
+
+Deno.test("hiding a command's variables changes no other word, and no public value", () => {
+  const withValue = (value: string) =>
+    commandOf(
+      `gyre test 1 --env N=${value} --env=M=${value} --env W=echo --bin N=1 -- --env N=1`,
+    );
+  assertEquals(hideVariables(withValue("1")), withValue("[hidden]"));
+});
