@@ -1,7 +1,6 @@
 /** The values of `--env` in the runs that the commands store. */
 import { readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import process from "node:process";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { LEAKS } from "../../lib/commands/leaks/flags.ts";
 import { prepareExperiment } from "../../lib/commands/leaks/prepare.ts";
@@ -9,8 +8,6 @@ import { runExperiment } from "../../lib/commands/leaks/run.ts";
 import { REPLAY } from "../../lib/commands/replay/flags.ts";
 import { prepareProgram } from "../../lib/commands/replay/program.ts";
 import { singleRequest } from "../../lib/commands/shared/challenges/arguments.ts";
-import { shellCommand } from "../../lib/commands/shared/suggestions/typed_command.ts";
-import { printTable } from "../../lib/commands/shared/table/print_table.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { prepareTest } from "../../lib/commands/test/prepare.ts";
 import { runTest } from "../../lib/commands/test/run.ts";
@@ -18,18 +15,17 @@ import { openRun } from "../../lib/tools/debugging/stored_run.ts";
 import { parseWithoutHelp } from "../../lib/util/command_line.ts";
 import fc from "../support/fast_check.ts";
 import { byForm } from "../support/form.ts";
-import { folderWith, posixTest } from "../support/languages/fakes.ts";
+import { posixTest } from "../support/languages/fakes.ts";
 import { latestRun } from "../support/latest_run.ts";
+import { MARK, VALUES } from "../support/report/secret_values.ts";
 import {
   everyResponse,
   pathsIn,
   recordingIn,
 } from "../support/report/served.ts";
-import { resultWith } from "../support/results.ts";
 import type { FakeProgram } from "../support/runner/fake_machine.ts";
 import { ECHO, fakeComputer } from "./fake_computer.ts";
 import {
-  captureConsole,
   fakeWorkshop,
   quietContext,
   refusal,
@@ -37,11 +33,6 @@ import {
 } from "./helpers.ts";
 
 const BIN = Deno.execPath();
-/** Each value has this mark, which no quoting or escaping changes. */
-const MARK = "Zq9";
-const PIECES = fc.constantFrom(..."'\"\\ \n$=<&é猫", "--", MARK);
-const VALUES = fc.tuple(fc.array(PIECES), fc.array(PIECES))
-  .map(([before, after]) => [...before, MARK, ...after].join(""));
 const WRONG: FakeProgram = () => () => ({ echo: "wrong" });
 
 async function storeTest(flags: string[], program: FakeProgram) {
@@ -191,52 +182,3 @@ posixTest(
   },
 );
 
-posixTest(
-  "a stored table has no value of --env, of gyre.json or of a script",
-  () => {
-    const folder = folderWith();
-    const before = process.cwd();
-    using _ = captureConsole();
-    fc.assert(fc.property(VALUES, VALUES, VALUES, (TYPED, SAVED, STATED) => {
-      const args = ["1", "2", "--env", `TYPED=${TYPED}`];
-      const failure = (name: string, value: string) =>
-        resultWith("invalid", {
-          lines: [shellCommand("gyre", [...args, `--env=${name}=${value}`])],
-        });
-      const origin = { file: "test.sh", line: 1 };
-      const rows = [
-        {
-          id: "1",
-          program: "a",
-          saved: { env: { SAVED } },
-          result: failure("SAVED", SAVED),
-        },
-        {
-          id: "2",
-          program: "b",
-          stated: { args: [], env: { STATED }, origin },
-          result: failure("STATED", STATED),
-        },
-      ];
-      const selection = {
-        parsed: parseWithoutHelp(TEST, args),
-        args,
-        saved: { path: "gyre.json" },
-      };
-      const plan = { ids: ["1", "2"], named: [], unlisted: [], unsaved: [] };
-      process.chdir(folder);
-      try {
-        printTable({ gyre: "gyre" }, selection as never, plan, rows, []);
-      } finally {
-        process.chdir(before);
-      }
-    }));
-    const [table] = pathsIn(folder).filter((path) => path.endsWith(".txt"));
-    assert(table);
-    assertStringIncludes(
-      readFileSync(folder + table, "utf8"),
-      "TYPED=[hidden]",
-    );
-    assertEquals(markedFiles(folder), {});
-  },
-);

@@ -17,7 +17,6 @@ import type { NodeCommand } from "../../languages/runtime.ts";
 const PART_LENGTH = 12;
 /** Matches a string or a number in JSON. */
 const JSON_SCALAR = new RegExp(`${JSON_STRING.source}|-?\\d[\\d.eE+-]*`, "g");
-
 /** Matches a number whose digits before the decimal point are not hidden. */
 const KEPT_WHOLE_PART = /^-?\d+\./;
 
@@ -80,19 +79,19 @@ export function hideInJson(json: string, hide: Hide): string {
   const canSkip = !json.includes("\\") && hide(json) === json;
   if (canSkip) return json;
   return json.replace(JSON_SCALAR, (token) => {
-    const text: string = token.startsWith('"') ? JSON.parse(token) : token;
+    const isString = token.startsWith('"');
+    const text: string = isString ? JSON.parse(token) : token;
     const hidden = hide(text);
     // A long fraction, such as that of a time, may have a secret's digits by chance.
-    const isChance = text === token && KEPT_WHOLE_PART.test(hidden);
+    const isChance = !isString && KEPT_WHOLE_PART.test(hidden);
     return hidden === text || isChance ? token : JSON.stringify(hidden);
   });
 }
 
 /** Returns the ways in which Gyre prints `NAME=value`, each with its replacement. */
 function listAssignments({ name, value }: Secret): Replacement[] {
-  return ASSIGNMENT_FORMS.map((
-    form,
-  ) => [form(name, value), form(name, HIDDEN)]);
+  return ASSIGNMENT_FORMS
+    .map((form) => [form(name, value), form(name, HIDDEN)]);
 }
 
 function hideAssignment(text: string, [visible, hidden]: Replacement): string {

@@ -1,5 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { createHider } from "../../../../lib/tools/report/secrets/hider.ts";
+import { quotedForSh, quotedForWindows } from "../../../../lib/util/shell.ts";
 
 Deno.test("secrets: a value is hidden in a message, and in JSON that quotes the message", () => {
   const forms = (
@@ -50,4 +51,13 @@ Deno.test("secrets: any twelve characters of a value are hidden, and parts that 
 Deno.test("secrets: a short value is hidden after its name, unless it only starts another value", () => {
   const hide = createHider({ env: { N: "1" } }, { env: { N: "1 2" } })!;
   assertEquals(hide("N=1, N=10, N=1 2, 1"), "N=[hidden], N=10, N=[hidden], 1");
+});
+
+Deno.test("secrets: a value is hidden in the quotes of either shell", () => {
+  const hide = createHider({ env: { N: `'"` } })!;
+  for (const quote of [quotedForSh, quotedForWindows]) {
+    for (const flag of ["", "--env="]) {
+      assertEquals(hide(quote(`${flag}N='"`)), quote(`${flag}N=[hidden]`));
+    }
+  }
 });

@@ -1,11 +1,10 @@
-/** The files of a store, and their way to a browser. */
+/** The files of a store. */
 import { dirname, join } from "node:path";
 import { assertEquals } from "@std/assert";
 import { readLogEnds } from "../../../../lib/tools/report/store/log_ends.ts";
 import { readResults } from "../../../../lib/tools/report/store/results.ts";
 import { readTable } from "../../../../lib/tools/report/store/tables.ts";
 import { temporaryFolder, test } from "../../../support/permissions.ts";
-import { served } from "../../../support/report/served.ts";
 
 const folder = temporaryFolder();
 const TIME = "20261226T043953.123Z";
@@ -16,52 +15,6 @@ function write(name: string, text: string): string {
   Deno.writeTextFileSync(path, text);
   return path;
 }
-
-function get(url: string, host?: string) {
-  const { status, type, body } = served(join(folder, "store"), url, host);
-  return { status, type, body };
-}
-
-test("the server sends a run's report, its files by their types, and lists of them", () => {
-  write(`store/echo/${TIME}/index.html`, "report");
-  write(`store/echo/${TIME}/a b.json`, "{}");
-  write(`store/echo/${TIME}/node-logs/n0.log`, "log");
-  const run = `/echo/${TIME}`;
-  assertEquals(get(run), {
-    status: 200,
-    type: "text/html; charset=utf-8",
-    body: "report",
-  });
-  assertEquals(get(`${run}/a%20b.json`), {
-    status: 200,
-    type: "application/json",
-    body: "{}",
-  });
-  assertEquals(
-    (get(`${run}/node-logs/n0.log`)).type,
-    "text/plain; charset=utf-8",
-  );
-  const links = (url: string) =>
-    (get(url)).body.match(/(?<=<a href=").*?(?=")/g);
-  assertEquals(links(`${run}?files`), [
-    `${run}/a%20b.json`,
-    `${run}/index.html`,
-    `${run}/node-logs/`,
-  ]);
-  assertEquals(links("/echo"), [`${run}/`]);
-  assertEquals(links("/"), [`${run}/`, `${run}/?files`]);
-});
-
-test("the server refuses other names of the host, and files outside the store", () => {
-  write("store/a.txt", "a");
-  write("store-old/a.txt", "a");
-  const status = (url: string, host?: string) => (get(url, host)).status;
-  assertEquals(status("/a.txt", "127.0.0.1"), 200);
-  assertEquals(status("/a.txt", "localhost.example"), 403);
-  for (const url of ["/../store-old/a.txt", "/b.txt", "/%"]) {
-    assertEquals(status(url), 404, url);
-  }
-});
 
 test("a report gets the last 100,000 characters of each log", () => {
   write("logs/node-logs/n0.log", "short");
