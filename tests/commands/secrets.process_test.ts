@@ -25,12 +25,7 @@ import {
 } from "../support/report/served.ts";
 import type { FakeProgram } from "../support/runner/fake_machine.ts";
 import { ECHO, fakeComputer } from "./fake_computer.ts";
-import {
-  fakeWorkshop,
-  quietContext,
-  refusal,
-  words,
-} from "./helpers.ts";
+import { fakeWorkshop, quietContext, refusal, words } from "./helpers.ts";
 
 const BIN = Deno.execPath();
 const WRONG: FakeProgram = () => () => ({ echo: "wrong" });
@@ -181,4 +176,3 @@ posixTest(
     }
   },
 );
-

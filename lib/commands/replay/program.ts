@@ -48,17 +48,18 @@ function storedProgram({ program, isOwn, file }: OpenRun): NodeCommand {
       "this run is not in the working directory's store/, so someone else may have chosen its program: name one with --bin, or change the directory",
     );
   }
-  if (program) return withValues(program, dirname(file));
+  if (program) return withValues(program, file);
   throw new UsageError(
     "this run's nodes ran inside the simulator: name a program with --bin, such as main.ts",
   );
 }
 
 /** Restores the values of a program's variables. Runs of earlier versions have them in the program itself. */
-function withValues(program: NodeCommand, directory: string): NodeCommand {
+function withValues(program: NodeCommand, messagesFile: string): NodeCommand {
   const hidden = Object.entries(program.env ?? {})
     .flatMap(([name, value]) => value === HIDDEN ? [name] : []);
   if (hidden.length === 0) return program;
+  const directory = dirname(messagesFile);
   const env = readEnvFile(directory) ?? {};
   const missing = hidden.filter((name) => !Object.hasOwn(env, name));
   if (missing.length === 0) return { ...program, env };

@@ -14,7 +14,7 @@ const STORED = { bin: DENO, args: ["stored"], env: { A: "1" } };
 
 async function start(args: string[], run = {}) {
   const { args: passed, env } = await prepareProgram(
-    { program: STORED, isOwn: true, file: "messages.jsonl", ...run } as never,
+    { program: STORED, isOwn: true, ...run } as never,
     parseWithoutHelp(REPLAY, args),
   );
   return [passed, env];

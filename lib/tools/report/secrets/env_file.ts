@@ -1,5 +1,5 @@
 /** Writes and reads `env.json`, the only file in which Gyre stores the values of `--env`. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isObject } from "../../../util/is_object.ts";
 import { orElse } from "../../../util/or_else.ts";
@@ -15,7 +15,13 @@ export const PRIVATE_FILE = 0o600;
 export function writeEnvFile(directory: string, env: Variables): void {
   if (Object.keys(env).length === 0) return;
   const text = `${JSON.stringify(env, undefined, 2)}\n`;
-  writeFileSync(join(directory, ENV_FILE), text, { mode: PRIVATE_FILE });
+  // Deno's `writeFileSync` would create the file first, and set its mode later.
+  const file = openSync(join(directory, ENV_FILE), "wx", PRIVATE_FILE);
+  try {
+    writeFileSync(file, text);
+  } finally {
+    closeSync(file);
+  }
 }
 
 /** Returns a run's variables, or `undefined` if the file is missing, unreadable or damaged. */

@@ -52,11 +52,12 @@ posixTest(
         process.chdir(before);
       }
     }));
-const tables = pathsIn(folder).filter((path) => path.endsWith(".txt"));
-assert(tables.length > 0);
-for (const path of tables) {
-  const text = readFileSync(folder + path, "utf8");
-  assertStringIncludes(text, "TYPED=[hidden]");
-  assert(!text.includes(MARK), text);
-}
-});
+    const tables = pathsIn(folder).filter((path) => path.endsWith(".txt"));
+    assert(tables.length > 0);
+    for (const path of tables) {
+      const text = readFileSync(folder + path, "utf8");
+      assertStringIncludes(text, "TYPED=[hidden]");
+      assert(!text.includes(MARK), text);
+    }
+  },
+);

@@ -45,11 +45,11 @@ test("the server sends a run's report, its files by their types, and lists of th
 
 test("the server refuses other names of the host, and files outside the store", () => {
   const folder = folderWith({ "store/a.txt": "a", "store-old/a.txt": "a" });
-  const status = (url: string, host?: string) => served(join(folder, "store"), url, host).status;
+  const status = (url: string, host?: string) =>
+    served(join(folder, "store"), url, host).status;
   assertEquals(status("/a.txt", "127.0.0.1"), 200);
   assertEquals(status("/a.txt", "localhost.example"), 403);
   for (const url of ["/../store-old/a.txt", "/b.txt", "/%"]) {
     assertEquals(status(url), 404, url);
   }
 });
-
