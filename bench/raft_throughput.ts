@@ -30,11 +30,13 @@ export function requestOf(
  *
  * @param count The number of nodes.
  * @param toValue Returns the value that the request with this number writes.
+ * @param options The options of the replicas.
  */
 export async function throughput(
   { Node, linKv }: Library,
   count: number,
   toValue?: (number: number) => unknown,
+  options: gyre.ReplicaOptions = {},
 ): Promise<number[]> {
   const nodes = new Map<string, gyre.Node>();
   const ids = Array.from({ length: count }, (_, i) => `n${i}`);
@@ -50,10 +52,10 @@ export async function throughput(
     const node = new Node();
     nodes.set(id, node);
     node.connect({ send: deliver });
-    linKv(node);
+    linKv(node, options);
   }
   const ask = (dest: string, body: object) =>
-    nodes.get(dest)!.receive(JSON.stringify({ src: "c", dest, body }));
+    nodes.get(dest)!.receive(JSON.stringify({ id: 0, src: "c", dest, body }));
   for (const id of ids) {
     ask(id, { type: "init", msg_id: 0, node_id: id, node_ids: ids });
   }

@@ -15,6 +15,7 @@ const root = fileURLToPath(new URL("../", import.meta.url));
 /** The documents and pictures of the site. */
 const CONTENTS = [
   "README.md",
+  "CHANGELOG.md",
   "CONTRIBUTING.md",
   "contributing",
   "LICENSE",

@@ -40,7 +40,7 @@ function imports(url: URL, seen = new Set<string>()): Set<string> {
 /** The packages and runtime modules that each entry of the package imports. */
 const PACKAGES: Record<string, string[]> = {
   ".": [],
-  "./journal": ["node:fs", "node:path", "node:process"],
+  "./journal": ["node:child_process", "node:fs", "node:path", "node:process"],
   "./nats": [
     "@nats-io/transport-node",
     "node:fs",
@@ -281,7 +281,7 @@ test("the binary loads only the requested workload", () => {
   }
 });
 
-test("only five files use Deno, and only two files of the library use node:fs or node:tty", () => {
+test("only a few files use Deno, and only a few of the library use node:fs or node:tty", () => {
   const lib = new URL("lib/", root);
   const touching = (globals: RegExp) =>
     readdirSync(lib, { recursive: true }).map(String)
@@ -291,6 +291,7 @@ test("only five files use Deno, and only two files of the library use node:fs or
   assertEquals(touching(/\bDeno[.;]/).sort(), [
     "commands/shared/deno_host.ts",
     "core/stdio/deno.ts",
+    "protocols/raft/file_lock.ts",
     "tools/process/assets.ts",
     "tools/process/native/glibc.ts",
     "tools/system/kernel32.ts",
@@ -299,7 +300,9 @@ test("only five files use Deno, and only two files of the library use node:fs or
     .filter((file) => !/^(commands|tools|protocols\/nats)\//.test(file)); // `gyre test` and `gyre up`
   assertEquals(others.sort(), [
     "core/stdio/node.ts",
+    "protocols/raft/durable_files.ts",
     "protocols/raft/file_journal.ts",
+    "protocols/raft/file_lock.ts",
   ]);
 });
 

@@ -92,7 +92,7 @@ export class Participant {
    */
   async join(): Promise<void> {
     // A client is initialized as if it were the only node.
-    const { id, nodeIds = [id], isNew } = this.#options;
+    const { id, nodeIds = [id] } = this.#options;
     const restartedIds = await this.#admission?.start();
     this.#connectNode();
     await this.#endpoint.open();

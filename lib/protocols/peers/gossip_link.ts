@@ -38,7 +38,7 @@ export interface GossipBody<D> {
 }
 
 /** The part of the gossiped state that a link uses. */
-type LinkState<D> = Omit<GossipState<D>, "merge">;
+type LinkState<D> = Omit<GossipState<D>, "merge" | "check">;
 
 /** Options of a {@linkcode GossipLink}. */
 export interface GossipLinkOptions<D> {

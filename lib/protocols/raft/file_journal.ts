@@ -75,7 +75,7 @@ export class FileJournal implements Journal {
    */
   lock(): void {
     if (this.#unlock !== undefined) return;
-    const [runtime = "", program = runtime] = argv;
+    const program = argv[1] ?? "a program";
     const holder = `a node of ${basename(program)}`;
     this.#unlock = withPermissionHint(() =>
       lockJournal(this.#path, ".lock", holder)

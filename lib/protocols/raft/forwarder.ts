@@ -160,7 +160,7 @@ export class Forwarder {
     return `the cluster needs ${minCopies} members, and has only ${ids}: start the other nodes`;
   }
 
-  /** Adds details only for nodes that start independently, as only they need founding. */
+  /** Adds details only outside tests, where nodes must found their cluster. */
   get #noLeaderReason(): string {
     const text = "no leader is known";
     if (this.#node.isToldOfRestarts) return text;

@@ -59,8 +59,8 @@ export class Rejoining {
   }
 
   /**
-   * Broadcasts a request to join, unless this node is a committed member. A node
-   * that starts independently also asks whenever it has no leader, because another
+   * Broadcasts a request to join, unless this node is a committed member. Outside
+   * tests, a node also asks whenever it has no leader, because another
    * incarnation may have replaced it in the configuration.
    */
   requestAdmissionIfNeeded(): void {

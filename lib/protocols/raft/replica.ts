@@ -79,7 +79,7 @@ export class Replica<Command, Query> {
   readonly #rejoining: Rejoining;
   readonly #founding: Founding;
   readonly #launcher: LauncherLink;
-  /** Identifies this process in its commands. Used only if nodes start independently. */
+  /** Identifies this process in its commands. Used only outside tests. */
   #processName: string | undefined;
   /** The number of ticks since this node was first allowed to contact its peers. */
   #tickCount = 0;
@@ -301,7 +301,7 @@ export class Replica<Command, Query> {
 
   /**
    * Whether this node should start a new cluster's first election without waiting
-   * for a timeout. If nodes start independently, the peers may already have a
+   * for a timeout. Outside tests, the peers may already have a
    * leader. The node then campaigns only for term 1, because a higher term would
    * depose that leader.
    */

@@ -16,7 +16,7 @@ export interface SessionCommand {
    */
   settled: number;
   /**
-   * The name of the sending process; set only if nodes start independently. A
+   * The name of the sending process; set only outside tests. A
    * process whose journal was restored from a backup reuses sequence numbers, and
    * must not receive the cached results of an earlier process.
    */

@@ -35,6 +35,7 @@ export const PACKAGE_CONTENTS: readonly string[] = [
   "docs",
   "templates",
   "README.md",
+  "CHANGELOG.md",
   "CONTRIBUTING.md",
   "contributing",
   "LICENSE",
