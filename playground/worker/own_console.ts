@@ -6,6 +6,15 @@ const LEVELS = ["debug", "log", "info", "warn", "error"] as const;
 /** The level of a line. */
 export type ConsoleLevel = typeof LEVELS[number];
 
+/** The `console` of a node that takes no part in the run. */
+export const SILENT_CONSOLE: Pick<Console, ConsoleLevel> = {
+  debug() {},
+  log() {},
+  info() {},
+  warn() {},
+  error() {},
+};
+
 /** A line of output. */
 export interface ConsoleLine {
   /** The id of the node; `undefined` until `init` has arrived. */

@@ -4,12 +4,13 @@
  */
 import * as gyre from "../../lib/mod.ts";
 import { idOf } from "../../lib/core/node/hooks.ts";
+import { isSpare } from "../../lib/testing/sim/cluster/spare_nodes.ts";
 import type { SimulationOptions } from "../../lib/testing/sim/mod.ts";
 import { SetUpProcess } from "../../lib/testing/unit/simulated_process.ts";
 import { CODE_FILE, CodeFailure, locatingErrors } from "./code_failure.ts";
 import { readLog } from "./log.ts";
 import { guardLoop } from "./loop_guard.ts";
-import type { OwnConsole } from "./own_console.ts";
+import { type OwnConsole, SILENT_CONSOLE } from "./own_console.ts";
 import { createGlobals, OWN_GLOBALS } from "./own_globals.ts";
 import { createTimers } from "./own_timers.ts";
 
@@ -57,7 +58,9 @@ export function loadCode(
       getShown = fn;
     };
     const ownProcess = new SetUpProcess({ random, wallNow, journal, show });
-    const console = output.createConsole(getId);
+    const console = isSpare(node)
+      ? SILENT_CONSOLE
+      : output.createConsole(getId);
     const globals = createGlobals(process, console, createTimers(node));
     locatingErrors(() => {
       const setUp = evaluate(code, globals);

@@ -4,6 +4,7 @@
  */
 import type { AnyNode } from "../../core/node/node.ts";
 import type { Raft } from "./raft.ts";
+import type { Result, SavedSessions } from "./sessions.ts";
 
 const rafts = new WeakMap<
   AnyNode,
@@ -25,16 +26,33 @@ export function clusterOf(node: AnyNode): string | undefined {
   return rafts.get(node)?.clusterId;
 }
 
-const nodesWithReplica = new WeakSet<AnyNode>();
+/** A state machine, as a replica calls it. */
+export interface InspectedMachine {
+  apply(logged: LoggedCommand): Result;
+  read(query: unknown): Result;
+  /** Returns the data of a snapshot; `undefined` if the machine's `save` fails. */
+  save(sessions: SavedSessions): string | undefined;
+  restore(data: string): SavedSessions;
+}
+
+const machines = new WeakMap<AnyNode, InspectedMachine>();
+
+/** Returns the state machine of a node's replica; `undefined` without a replica. */
+export function machineOf(node: AnyNode): InspectedMachine | undefined {
+  return machines.get(node);
+}
 
 /** Whether a `Replica` has been created on a node, even if it hasn't started yet. */
 export function hasReplica(node: AnyNode): boolean {
-  return nodesWithReplica.has(node);
+  return machines.has(node);
 }
 
 /** Records that a node has a replica. */
-export function registerReplica(node: AnyNode): void {
-  nodesWithReplica.add(node);
+export function registerReplica(
+  node: AnyNode,
+  machine: InspectedMachine,
+): void {
+  machines.set(node, machine);
 }
 
 const lastTicksMs = new WeakMap<AnyNode, number>();
@@ -81,6 +99,8 @@ export interface MachineObserver {
    * @param state The state in the snapshot, which `restore` may change.
    */
   observeRestore(state: unknown, restore: () => void): void;
+  /** Called before the machine answers a query. */
+  onRead(query: unknown): void;
   /** Called when the machine has failed to save or restore a snapshot. */
   onFailure(method: "save" | "restore", error: unknown): void;
 }
@@ -91,18 +111,22 @@ export type SaveState = () => string | undefined;
 const NO_OBSERVER: MachineObserver = {
   observeApply: (_logged, apply) => apply(),
   observeRestore: (_state, restore) => restore(),
+  onRead() {},
   onFailure() {},
 };
 
-const observerFactories = new WeakMap<
-  AnyNode,
-  (saveState: SaveState) => MachineObserver
->();
+/** Creates an observer for a replica with the option `compactAfter`. */
+type CreateObserver = (
+  saveState: SaveState,
+  compactAfter: number,
+) => MachineObserver;
+
+const observerFactories = new WeakMap<AnyNode, CreateObserver>();
 
 /** Observes the state machine of the replica that a node may create later. */
 export function observeMachine(
   node: AnyNode,
-  createObserver: (saveState: SaveState) => MachineObserver,
+  createObserver: CreateObserver,
 ): void {
   observerFactories.set(node, createObserver);
 }
@@ -111,6 +135,7 @@ export function observeMachine(
 export function createMachineObserver(
   node: AnyNode,
   saveState: SaveState,
+  compactAfter: number,
 ): MachineObserver {
-  return observerFactories.get(node)?.(saveState) ?? NO_OBSERVER;
+  return observerFactories.get(node)?.(saveState, compactAfter) ?? NO_OBSERVER;
 }

@@ -35,10 +35,18 @@ export class IsolatedMachine {
    */
   #restoreFailure: string | undefined;
 
-  constructor(node: AnyNode, machine: StateMachine<unknown, unknown>) {
+  constructor(
+    node: AnyNode,
+    machine: StateMachine<unknown, unknown>,
+    compactAfter: number,
+  ) {
     this.#node = node;
     this.#machine = machine;
-    this.#observer = createMachineObserver(node, () => this.#saveState());
+    this.#observer = createMachineObserver(
+      node,
+      () => this.#saveState(),
+      compactAfter,
+    );
   }
 
   /** Applies a command of the log, and returns the machine's result or error. */
@@ -51,6 +59,7 @@ export class IsolatedMachine {
 
   /** Answers a query with the machine's result or error. */
   read(query: unknown): Result {
+    this.#observer.onRead(query);
     return this.#captureResult("read", query);
   }
 

@@ -106,9 +106,9 @@ export class Replica<Command, Query> {
   ) {
     FORMS.create.check(arguments, node);
     const settings = replicaSettings(optionsOrEmpty(options));
-    registerReplica(node);
     this.#node = node;
-    this.#machine = new IsolatedMachine(node, machine);
+    this.#machine = new IsolatedMachine(node, machine, settings.compactAfter);
+    registerReplica(node, this.#machine);
     this.#settings = settings;
     const journaled = new JournaledRaft(node, settings, (raft, founders) => {
       this.#sessions.setMembers(founders);

@@ -165,6 +165,6 @@ export interface Facts {
   proof?: ProofKind;
   /** The likely mistake, in the callback exercise. */
   mistake?: CallbackMistake;
-  /** The lines that called a callback, or else the methods whose job was not done. */
+  /** The lines to read, such as those that called a callback, or failed to. */
   places?: readonly SourceLine[];
 }

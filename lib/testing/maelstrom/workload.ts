@@ -158,7 +158,8 @@ export interface Workload {
   check(history: readonly HistoryEntry[]): Finding[];
   /**
    * Replaces `check` if the nodes have written to a service such as `lin-kv`.
-   * Such data survives a crash, so this check can be stricter.
+   * Such data survives a crash, so this check can be stricter. It also runs before
+   * `check` if nodes have crashed, and each of them uses its journal.
    *
    * @param history All operations, in the order in which they were invoked.
    */

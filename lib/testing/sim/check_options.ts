@@ -31,6 +31,7 @@ import {
   objectWithFields,
   oneOf,
   orFunction,
+  satisfying,
   wholeNumber,
 } from "./value_checks.ts";
 
@@ -87,6 +88,11 @@ const SIMULATION_CHECKS: Checks<SimulationOptions> = {
   clientTimeoutMs: checkDuration,
   quietMs: checkDuration,
   checks: orFunction(checkUserChecks),
+  checksSnapshots: satisfying(
+    "true or false",
+    (value) => typeof value === "boolean",
+    TypeError,
+  ),
   elections: checkObject,
   onlyFaults: checkList,
   onlyOperations: checkList,

@@ -19,6 +19,7 @@ export interface LinkedOptions extends
     | "clientsPerNode"
     | "workload"
     | "checks"
+    | "checksSnapshots"
     | "elections"
     | "onTrace"
     | "onLog"

@@ -175,6 +175,14 @@ export interface SimulationOptions {
    */
   checks?: readonly Check[] | (() => readonly Check[]) | undefined;
   /**
+   * Whether a run of nodes with a `Replica` ends with a test of `save` and
+   * `restore`. That test calls `setUp` for spare nodes, and repeats the run's
+   * commands on their machines. Turn it off if you count such calls.
+   *
+   * @default {true}
+   */
+  checksSnapshots?: boolean;
+  /**
    * Makes this an election run, which tests a protocol such as Raft. It cuts off
    * each new leader, holds back some messages between nodes, writes each key once,
    * and finally reads all keys under several leaders. It recognizes a leader by its
@@ -224,6 +232,7 @@ export const SIMULATION_DEFAULTS = {
   recoveryMs: 10_000,
   topology: "grid",
   crashes: "all",
+  checksSnapshots: true,
   maxEvents: 100_000_000,
 } as const satisfies Partial<SimulationOptions>;
 

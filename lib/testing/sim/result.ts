@@ -18,7 +18,7 @@ export interface Violation extends Facts {
    * The name of the check: one of {@linkcode INVARIANTS}, a check of the workload
    * or your own, "set-up", "progress", "unfinished", "unhandled",
    * "answered-once", "late-reply", "reply-type", "malformed-reply", "addressed",
-   * "replicas-agree" or "limit".
+   * "replicas-agree", "snapshots" or "limit".
    */
   check: string;
   /** A description of the problem. */
@@ -94,7 +94,10 @@ export interface SimulationResult {
   events: number;
   /** The failed checks. A simulation ends at its first violation. */
   violations: Violation[];
-  /** The findings of the history checkers. Empty if the simulation ended early. */
+  /**
+   * The findings of the history checkers, which don't run if the simulation ended
+   * early, and of the checks of replicas.
+   */
   findings: Finding[];
   /** The clients' operations and their results. */
   history: HistoryEntry[];

@@ -55,6 +55,8 @@ export interface Played extends Trial, ShortRun {
   repeats?: { failed: number; of: number };
   /** In real time: a failure of the same trial that did not happen again. */
   unconfirmed?: TestResult;
+  /** Says why a replica's `restore` never ran, if the nodes have a replica. */
+  restoreGap?: string | undefined;
 }
 
 /**

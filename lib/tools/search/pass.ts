@@ -80,6 +80,7 @@ export function describePass(search: PassedSearch): Pass {
   const verdict = describeVerdict(search, reservations);
   const opening = [
     ...describeElections(search.seeds.elections, reservations),
+    ...describeRestoreGap(search.last, search.seeds),
     ...listLimits(search, facts),
     ...hints,
   ];
@@ -120,6 +121,15 @@ export function describeElections(
   }, and saw ${changes} of leader. Errors and missing replies are normal there, and aren't listed.`;
   const areFew = findReservation(reservations, "few-leader-changes");
   return areFew ? [count, FEW_LEADER_CHANGES] : [count];
+}
+
+/** Says why no seed has restored a snapshot, if the nodes have a replica. */
+export function describeRestoreGap(
+  { restoreGap }: Played,
+  { withoutRestore, passed }: Seeds,
+): string[] {
+  if (restoreGap === undefined || withoutRestore < passed) return [];
+  return [`Snapshots were not checked: ${restoreGap}.`];
 }
 
 /** Lists the ways in which the seeds tested less than the user may expect. */

@@ -38,7 +38,12 @@ import type {
   Statistics,
 } from "./engine.ts";
 import { failureKind, hasOnlyRaces, keepsCause } from "./judge.ts";
-import { describeElections, describePass, type Pass } from "./pass.ts";
+import {
+  describeElections,
+  describePass,
+  describeRestoreGap,
+  type Pass,
+} from "./pass.ts";
 import type { SearchPlan } from "./plan.ts";
 import { CROWDED } from "./programs/draw_run.ts";
 import { MAX_RUNS } from "./real_time/engine.ts";
@@ -486,14 +491,17 @@ function hasKnownError(result: TestResult): boolean {
 function withStatistics(
   { lines, passes }: Statistics,
   { verdict, opening, reservations }: Pass,
-  { options }: Played,
-  { elections }: Seeds,
+  last: Played,
+  seeds: Seeds,
 ): EndWithText {
-  const warnings = listBuildWarnings(options);
+  const warnings = listBuildWarnings(last.options);
   if (!passes) return { outcome: "invalid", lines, reservations: warnings };
   const hasOnlyWarnings = reservations.length === warnings.length;
   if (hasOnlyWarnings) {
-    const closing = describeElections(elections, reservations);
+    const closing = [
+      ...describeElections(seeds.elections, reservations),
+      ...describeRestoreGap(last, seeds),
+    ];
     return { outcome: "valid", lines: [...lines, ...closing], reservations };
   }
   return {

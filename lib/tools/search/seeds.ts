@@ -73,6 +73,8 @@ export class Seeds {
   readonly elections: ElectionCounts = { runs: 0, leaderChanges: 0 };
   /** Whether a fault has restarted a node in an unbroken seed. */
   hasCrashes = false;
+  /** The number of unbroken seeds in which a replica's `restore` never ran. */
+  withoutRestore = 0;
   /** The ways in which partitions have split the clusters of unbroken seeds. */
   readonly splits: Set<Split> = new Set();
   /**
@@ -205,6 +207,7 @@ export class Seeds {
     this.#collectHints(played);
     this.#addToTotals(played);
     this.#noteGaps(played);
+    if (played.restoreGap) this.withoutRestore++;
   }
 
   #createSuccesses(width: number): Successes {

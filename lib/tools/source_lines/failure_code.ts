@@ -200,14 +200,15 @@ export class FailureCode {
   }
 }
 
-/** Returns the user's files that any observer has named. */
-function listOwnFiles({ processes }: ObservedRun): string[] {
+/** Returns the user's files that any observer, or the failed check, has named. */
+function listOwnFiles({ processes, problem }: ObservedRun & Failed): string[] {
   const reports = processes.flatMap(({ report }) => report ?? []);
   const files = reports.flatMap(({ files = [], stacks, counts = [] }) => [
     ...files,
     ...[...stacks.flat(), ...counts].flatMap(({ file }) => file ?? []),
   ]);
-  return [...new Set(files)].filter(isOwnFile);
+  const named = (problem.places ?? []).map(({ file }) => file);
+  return [...new Set([...files, ...named])].filter(isOwnFile);
 }
 
 /** Returns the types of the messages that clients and nodes have sent to nodes. */

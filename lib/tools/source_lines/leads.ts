@@ -6,6 +6,7 @@ import { isFromCheck } from "../../testing/checkers/check_name.ts";
 import { findWriteName } from "../../testing/checkers/data_kind.ts";
 import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
+import { SNAPSHOTS_CHECK } from "../../testing/checkers/snapshots/check_snapshots.ts";
 import { findUnansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
 import {
   isBetweenNodes,
@@ -50,6 +51,7 @@ export function findLeads(run: Failed): Lead[] {
   if (breaches.length > 0) {
     return breaches.flatMap((mark) => breachLeads(mark, run));
   }
+  if (run.problem.check === SNAPSHOTS_CHECK) return placeLeads(run);
   if (findWrongOutput(run)) return wrongOutputLeads(run);
   if (isReplicatedConflict(run)) return replicatedConflictLeads(run);
   const blamed = findBlamedMarks(run);
@@ -134,10 +136,14 @@ function replicatedConflictLeads({ marks, table }: Failed): Lead[] {
  * If a check of callbacks has failed, leads to the methods that it names, and to the
  * background work, because a timer may remove expired callbacks.
  */
-function reaperLeads({ problem }: Failed): Lead[] {
-  if (!isFromCheck(problem, "callbacks", "calls")) return [];
-  const { places = [] } = problem;
-  return [...places.map((place) => ({ place })), "background"];
+function reaperLeads(run: Failed): Lead[] {
+  if (!isFromCheck(run.problem, "callbacks", "calls")) return [];
+  return [...placeLeads(run), "background"];
+}
+
+/** Leads to the places that the failed check names. */
+function placeLeads({ problem: { places = [] } }: Failed): Lead[] {
+  return places.map((place) => ({ place }));
 }
 
 /** Leads to the code that wrote and spread the data, if a wrong reply only repeats its node's input. */

@@ -13,6 +13,7 @@ import { OwnConsole } from "../../../playground/worker/own_console.ts";
 import { createGlobals } from "../../../playground/worker/own_globals.ts";
 import { loadCode } from "../../../playground/worker/own_node.ts";
 import { createTimers } from "../../../playground/worker/own_timers.ts";
+import { smallRun } from "../../support/sim/small_run.ts";
 import { stopClock } from "../../support/stopped_clock.ts";
 import { runScript } from "./samples.ts";
 
@@ -206,4 +207,22 @@ Deno.test("lockdown: the ways out are removed from the global object and its pro
     undefined,
     undefined,
   ]);
+});
+
+Deno.test("code: a wrong restore is found, and the spare nodes print nothing", async () => {
+  const output = new OwnConsole();
+  const setUp = loadCode(
+    `exports.setUp = (node) => {
+      console.log("started");
+      let id = 0;
+      const machine = { apply: () => id++, read() {}, save: () => id, restore() {} };
+      const replica = new (require("@gyre/node").Replica)(node, machine);
+      node.on("echo", async ({ body }) => (await replica.command(1), { echo: body.echo }));
+    }`,
+    output,
+    runScript,
+  );
+  const { violations } = await smallRun({ setUp, nodes: 1 }).run();
+  assertEquals(violations.map(({ check }) => check), ["snapshots"]);
+  assertEquals(output.until(Infinity).map(({ text }) => text), ["started"]);
 });

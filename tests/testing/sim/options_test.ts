@@ -1,6 +1,6 @@
 /** Each option of a simulation has its effect. */
 import { assertEquals } from "@std/assert";
-import { Node } from "../../../lib/mod.ts";
+import { Node, Replica } from "../../../lib/mod.ts";
 import {
   type AnyNode,
   echoWorkload,
@@ -31,6 +31,12 @@ function reporting(node: AnyNode): void {
     isOwn: node instanceof OwnNode,
   };
   node.on("init", () => void node.send("lin-tso", { type: "hi", ...fields }));
+}
+
+/** Has a replica that gets no commands, which the check of snapshots remarks on. */
+function replicating(node: AnyNode): void {
+  echoNode(node);
+  new Replica(node, { apply() {}, read() {}, save() {}, restore() {} });
 }
 
 class OwnNode extends Node {}
@@ -147,6 +153,11 @@ const EFFECTS: { [Name in keyof Required<SimulationOptions>]: Effect<Name> } = {
     value: [],
     given: { faults: [{ kind: "crash", node: "n0", at: 500, until: 600 }] },
     holds: (_, trace) => !trace.includes("crash"),
+  },
+  checksSnapshots: {
+    value: false,
+    given: { setUp: replicating },
+    holds: ({ findings }) => findings.every(({ check }) => check !== "snapshots"),
   },
   onlyOperations: {
     value: [1],

@@ -334,6 +334,22 @@ Deno.test("statistics replace a plain pass, can fail a search, and precede a fai
   ]);
 });
 
+Deno.test("a pass says so if no seed has restored a replica's snapshot", async () => {
+  const linesWith = async (seedsWithGap: number[], changes = {}) => {
+    const play: Engine["play"] = (trial) => {
+      const restoreGap = seedsWithGap.includes(trial.seed) ? "why" : undefined;
+      return Promise.resolve(playedOf(PASSES, { ...trial, restoreGap }));
+    };
+    return (await search(engineOf(() => PASSES, { play, ...changes }))).lines;
+  };
+  const gap = "Snapshots were not checked: why.";
+  const statistics = () => ({ lines: ["table"], passes: true });
+  assertEquals((await linesWith([1, 2])).slice(1), [gap]);
+  assertEquals(await linesWith([1, 2], { statistics }), ["table", gap]);
+  assertEquals(await linesWith([2], { statistics }), ["table"]);
+  assertEquals(await linesWith([1], { statistics }), ["table"]);
+});
+
 Deno.test("a pass with statistics counts its changes of leader, and warns of few", async () => {
   const linesWith = async (leaders: string[]) => {
     const takeovers = leaders.map((node, atUs) => ({ node, atUs }));

@@ -16,11 +16,11 @@ import {
 import { mistakeLoggerOf } from "../../../util/mistakes.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Finding } from "../history.ts";
+import { MachineRecord } from "../snapshots/machine_record.ts";
 import {
   describeBadRestore,
   describeDivergence,
   describeFailure,
-  type Holder,
   type Moment,
 } from "./divergence.ts";
 
@@ -46,8 +46,11 @@ interface ObservedReplica {
 }
 
 /** A replica's state at one moment. */
-interface State extends Holder {
+interface State {
+  nodeId: string;
   json: string;
+  /** Whether the state stems from a snapshot. */
+  isRestored: boolean;
 }
 
 /** The facts about one command of the log, from the replica that applied it first. */
@@ -70,6 +73,8 @@ type Report = (text: string, nodeIds: readonly string[]) => void;
  * they may differ without harm.
  */
 export class ReplicaComparison {
+  /** The calls of the machines, for the check of `save` and `restore`. */
+  readonly record: MachineRecord = new MachineRecord();
   readonly #report: Report;
   readonly #replicas: WeakMap<AnyNode, ObservedReplica> = new WeakMap();
   /** The commands, by cluster, term and index. These determine the log up to there. */
@@ -87,7 +92,8 @@ export class ReplicaComparison {
 
   /** Includes the replica that a new node may create. */
   add(node: AnyNode): void {
-    observeMachine(node, (saveState) => {
+    observeMachine(node, (saveState, compactAfter) => {
+      this.record.addReplica(compactAfter);
       const replica: ObservedReplica = {
         node,
         saveState,
@@ -99,6 +105,7 @@ export class ReplicaComparison {
         observeApply: (logged, apply) => this.#onApply(replica, logged, apply),
         observeRestore: (state, restore) =>
           this.#onRestore(replica, state, restore),
+        onRead: (query) => this.record.addQuery(query),
         onFailure: (method, error) => {
           const { nodeId } = node;
           this.#report(describeFailure(nodeId, method, error), [nodeId]);
@@ -144,10 +151,13 @@ export class ReplicaComparison {
     const key = `${clusterOf(replica.node)} ${logged.term} ${logged.index}`;
     const entry = getOrInsert(this.#entries, key, () => this.#newEntry());
     replica.lastEntry = entry;
+    const isFirst = !this.record.hasCommands;
+    this.record.addCommand(logged);
     const { states, skippedCount } = entry;
     if (states === undefined) return apply();
 
     const before = this.#save(replica);
+    if (isFirst) this.record.initialState = before?.json;
     const result = apply();
     const after = this.#save(replica);
     states.before ??= before;
@@ -181,6 +191,7 @@ export class ReplicaComparison {
     restore: () => void,
   ): void {
     const json = JSON.stringify(snapshotState) ?? "null";
+    this.record.hasRestored = true;
     restore();
     replica.isRestored = true;
     replica.lastEntry = undefined;
@@ -216,8 +227,8 @@ export class ReplicaComparison {
     if (first === undefined || state === undefined) return;
     const difference = findDifference(first, state);
     if (difference === undefined) return;
-    const text = describeDivergence([first, state], difference, moment);
-    this.#report(text, [first.nodeId, state.nodeId]);
+    const nodeIds = [first.nodeId, state.nodeId] as const;
+    this.#report(describeDivergence(nodeIds, difference, moment), nodeIds);
   }
 }
 

@@ -12,15 +12,9 @@ const RULE_OF_APPLY =
   "'apply' may depend only on its command and on the state that 'save' returns, not on a clock, random numbers or the node's id";
 const RULE_OF_CHANGES =
   "All replicas must start with the same state, each with its own, and only 'apply' and 'restore' may change it, not 'read', a handler or a timer";
-const RULE_OF_RESTORE =
+/** The rule that a faulty `restore` breaks. */
+export const RULE_OF_RESTORE =
   "'restore' must replace the whole state with the one that it gets";
-
-/** The replica that holds a state. */
-export interface Holder {
-  nodeId: string;
-  /** Whether the state stems from a snapshot. */
-  isRestored: boolean;
-}
 
 /** The moment at which two replicas were found to differ. */
 export type Moment =
@@ -38,20 +32,17 @@ export type Moment =
 
 /** Describes the difference between the states of two nodes at the same index. */
 export function describeDivergence(
-  holders: readonly [Holder, Holder],
+  [firstNode, other]: readonly [string, string],
   difference: JsonDifference,
   moment: Moment,
 ): string {
-  const [{ nodeId: firstNode }, { nodeId: other }] = holders;
   const hasRestarted = firstNode === other;
   const one = hasRestarted ? `${firstNode}'s earlier process` : firstNode;
   const detail = describeDifference(difference, `on ${one}`, `on ${other}`);
   const subject = `the states of ${one} and ${other}`;
   if (moment.kind === "after-command") {
     const command = describeCommand(moment.logged);
-    return `${subject} first differ after ${command}: ${detail}. ${
-      adviseOnApply(holders)
-    }`;
+    return `${subject} first differ after ${command}: ${detail}. ${RULE_OF_APPLY}`;
   }
   const { next, skippedCount } = moment;
   const time = next ? `before ${describeCommand(next)}` : "at the end";
@@ -86,13 +77,6 @@ export function describeFailure(
   }`;
 }
 
-/** A state that `save` omits first shows on a node that has restored a snapshot. */
-function adviseOnApply(holders: readonly Holder[]): string {
-  const restored = holders.findLast(({ isRestored }) => isRestored);
-  if (restored === undefined) return RULE_OF_APPLY;
-  return `${restored.nodeId} has restored a snapshot, so check that 'save' returns the whole state. ${RULE_OF_APPLY}`;
-}
-
 function describeCommand({ command, index }: LoggedCommand): string {
   return `the command ${describeValue(command)} (log entry ${index})`;
 }
@@ -107,6 +91,7 @@ function describeDifference(
   return `${place} is ${first}, but ${describeValue(other)} ${whereOther}`;
 }
 
-function describeValue(value: unknown): string {
+/** Returns the start of a value's JSON. */
+export function describeValue(value: unknown): string {
   return shorten(JSON.stringify(value) ?? "undefined", MAX_SHOWN_LENGTH);
 }

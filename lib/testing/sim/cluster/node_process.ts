@@ -6,7 +6,6 @@ import type {
   NodeOptions,
   Transport,
 } from "../../../core/node/node.ts";
-import { MemoryJournal } from "../../../protocols/raft/journal.ts";
 import type { Clock } from "../../../util/clock.ts";
 import type { Scheduler } from "../../../util/scheduler.ts";
 import type { Invariant } from "../../checkers/oracle_world.ts";
@@ -28,6 +27,7 @@ import {
   ProcessObserver,
 } from "./process_observer.ts";
 import { ProcessTimers } from "./process_timers.ts";
+import { SimulatedJournal } from "./simulated_journal.ts";
 import { ProcessTurns } from "./process_turns.ts";
 import { snapshotNode } from "./snapshot_node.ts";
 
@@ -96,7 +96,7 @@ export class NodeProcess implements ObservedProcess {
   /** The timers that may fire. They stop at the end of the simulation. */
   allowedTimers: AllowedTimers = "all";
   /** The disk. It survives crashes. */
-  readonly journal: MemoryJournal = new MemoryJournal();
+  readonly journal: SimulatedJournal = new SimulatedJournal();
   /** Whether the disk will be wiped at the next start. */
   losesDisk = false;
   /** The monotonic clock. */

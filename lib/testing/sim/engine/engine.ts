@@ -120,7 +120,7 @@ export class Engine {
     this.#phases = new Phases({
       ...clusterParts,
       userChecks,
-      checkHistory: () => this.checkHistory(),
+      checkHistory: (history) => this.checkHistory(history),
     });
     addProcesses({
       ...clusterParts,
@@ -221,9 +221,18 @@ export class Engine {
   ): Finding[] {
     return judgeHistory(this.parts.workload, history, {
       hasServiceWrites: this.#delivery.hasServiceWrites,
+      hasJournals: this.#haveCrashedNodesJournals(),
       hasChecks: this.parts.checks.length > 0,
       hasForeignMessages: this.#hasForeignMessages,
     });
+  }
+
+  /** Whether nodes have crashed, and each of them has kept a journal that it uses. */
+  #haveCrashedNodesJournals(): boolean {
+    const crashed = [...this.parts.processes.values()]
+      .filter(({ incarnation }) => incarnation > 1);
+    return crashed.length > 0 &&
+      crashed.every(({ journal }) => journal.isDurable);
   }
 
   #createSetUp(): SetUp {

@@ -3,11 +3,18 @@
  * checks.
  */
 import { SET_UP_CLIENT } from "../../maelstrom/clients.ts";
-import type { Finding, OperationStatus } from "../../checkers/history.ts";
+import type {
+  Finding,
+  HistoryEntry,
+  OperationStatus,
+} from "../../checkers/history.ts";
+import { checkSnapshots } from "../../checkers/snapshots/check_snapshots.ts";
+import { OrderJudge } from "../../checkers/snapshots/order_judge.ts";
 import { toEnvelope } from "../cluster/envelope.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
 import type { AllowedTimers } from "../cluster/process_observer.ts";
 import type { SetUp } from "../cluster/set_up.ts";
+import { spareNodeFactory } from "../cluster/spare_nodes.ts";
 import type { SimulationCounts } from "../result.ts";
 import type { Clients } from "./clients.ts";
 import type { SharedParts } from "./parts.ts";
@@ -47,8 +54,8 @@ export interface PhaseParts extends SharedParts {
   readonly clients: Clients;
   readonly setUp: SetUp;
   readonly userChecks: UserChecks;
-  /** Runs the workload's checker on the clients' operations. */
-  checkHistory(): Finding[];
+  /** Runs the workload's checker on a history. */
+  checkHistory(history: readonly HistoryEntry[]): Finding[];
 }
 
 /**
@@ -82,10 +89,7 @@ export class Phases {
     return this.#phase === "over";
   }
 
-  /**
-   * The findings of the history checkers. Empty until the last phase, and if a
-   * violation has cut the history short.
-   */
+  /** The findings of the last phase's checks. */
   get findings(): Finding[] {
     return this.#findings;
   }
@@ -217,24 +221,47 @@ export class Phases {
   }
 
   /**
-   * Enters the last phase, and checks the history unless a violation has cut it
-   * short.
+   * Enters the last phase. Checks the history unless a violation has cut it short,
+   * and then the replicas' snapshots.
    */
   #end(): void {
-    const { recorder, counts, clients, replicas, checkHistory } = this.#parts;
     this.#phase = "over";
-    if (this.#isHistoryCutShort) return;
-    for (const { status } of clients.history) {
-      counts[COUNTER_BY_STATUS[status]]++;
-    }
-    this.#findings = checkHistory();
-    if (!recorder.hasViolations) {
-      this.#findings.push(...replicas.describeGaps());
-    }
+    const findings = this.#isHistoryCutShort ? [] : this.#checkHistory();
+    const ofSnapshots = this.#checkSnapshots(findings);
+    // A wrong snapshot may have caused the other failures, and their usual
+    // explanations would then mislead.
+    this.#findings = ofSnapshots.some(isFailure)
+      ? ofSnapshots
+      : [...findings, ...ofSnapshots];
     for (const { check, outcome, text, ...facts } of this.#findings) {
       if (outcome === "fail") {
-        recorder.recordViolation(check, text, undefined, facts);
+        this.#parts.recorder.recordViolation(check, text, undefined, facts);
       }
     }
   }
+
+  /** Counts the operations by status, and checks them. */
+  #checkHistory(): Finding[] {
+    const { recorder, counts, clients, replicas, checkHistory } = this.#parts;
+    for (const { status } of clients.history) {
+      counts[COUNTER_BY_STATUS[status]]++;
+    }
+    const gaps = recorder.hasViolations ? [] : replicas.describeGaps();
+    return [...checkHistory(clients.history), ...gaps];
+  }
+
+  #checkSnapshots(otherFindings: readonly Finding[]): Finding[] {
+    const { options, nodeIds, recorder, clients, replicas, checkHistory } =
+      this.#parts;
+    if (!options.checksSnapshots) return [];
+    return checkSnapshots(replicas.record, {
+      createNode: spareNodeFactory(options, nodeIds),
+      orderJudge: new OrderJudge(clients.history, checkHistory),
+      hasFailed: recorder.hasViolations || otherFindings.some(isFailure),
+    });
+  }
+}
+
+function isFailure({ outcome }: Finding): boolean {
+  return outcome === "fail";
 }

@@ -24,6 +24,8 @@ const FINDING_OUTCOMES: readonly Finding["outcome"][] = [
 export interface HistoryContext {
   /** Whether any node has written to a key-value service. */
   hasServiceWrites: boolean;
+  /** Whether nodes have crashed, and each of them had a journal. */
+  hasJournals: boolean;
   /** Whether the user has supplied custom checks. */
   hasChecks: boolean;
   /**
@@ -42,17 +44,33 @@ export interface HistoryContext {
 export function judgeHistory(
   workload: Workload | undefined,
   history: readonly HistoryEntry[],
-  { hasChecks, hasForeignMessages, hasServiceWrites }: HistoryContext,
+  context: HistoryContext,
 ): Finding[] {
+  const { hasChecks, hasForeignMessages } = context;
   if (workload === undefined) return hasChecks ? [] : [NOTHING_CHECKED];
-  // A workload may have a stricter checker for nodes that keep their data in a service.
-  const stricterFindings = hasServiceWrites
-    ? workload.checkStored?.(history)
-    : undefined;
-  const workloadFindings = stricterFindings || workload.check(history);
-  validateFindings(workloadFindings);
+  const workloadFindings = runChecker(workload, history, context);
   const findings = [...workloadFindings, ...checkSucceeded(history)];
   return hasForeignMessages ? findings.map(downgradeFailure) : findings;
+}
+
+/** A workload may have a stricter checker for nodes whose data survives a crash. */
+function runChecker(
+  workload: Workload,
+  history: readonly HistoryEntry[],
+  { hasServiceWrites, hasJournals }: HistoryContext,
+): Finding[] {
+  const stricter = hasServiceWrites || hasJournals
+    ? workload.checkStored?.(history)
+    : undefined;
+  if (stricter) {
+    validateFindings(stricter);
+    const hasFailed = stricter.some(({ outcome }) => outcome === "fail");
+    // Nodes with journals each have their own copy, so the usual rules hold, too.
+    if (hasServiceWrites || hasFailed) return stricter;
+  }
+  const findings = workload.check(history);
+  validateFindings(findings);
+  return findings;
 }
 
 /** Validates the result of a user's checker, so that a misspelt outcome can't pass. */

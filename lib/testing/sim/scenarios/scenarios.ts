@@ -63,7 +63,7 @@ const CALLBACK_STYLE_PROBABILITY = 0.5;
 
 /**
  * Allows a crash to lose values that only the crashed node knew. If the nodes
- * write to a service, the workload's original check applies, as `checkStored`.
+ * use a service or journals, the workload's original check applies, as `checkStored`.
  */
 function allowLossInCrashes(
   workload: Workload,

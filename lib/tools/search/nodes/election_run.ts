@@ -125,6 +125,7 @@ async function playTrial(usual: Planned, nodeClass: NodeClass): Promise<Trial> {
     nodeClass,
     // The trial only measures, so it saves the time for a check.
     workload: trusted({ ...chooseWorkload(usual), check: () => [] }),
+    checksSnapshots: false,
     recoveryMs: 0,
     quietMs: 0,
     maxEvents: MAX_TRIAL_EVENTS,

@@ -109,7 +109,8 @@ export class NodeEngine implements Engine {
     if (clientsPerNode) options.concurrency = clientsPerNode * nodes;
     if (result.leadership) options.forcesElections = true;
     const { cut, demands } = trial;
-    return { seed, cut, demands, result, logs, options, notes };
+    const { restoreGap } = answer;
+    return { seed, cut, demands, result, logs, options, notes, restoreGap };
   }
 
   #recordHangingRun({ seed, cut, demands }: Trial, failure: string): Played {

@@ -6,6 +6,8 @@ import type { ObservedRun } from "../../source_lines/observed_run.ts";
 import type { AnyNode, Transport } from "../../../core/node/node.ts";
 import type { NodeOptions } from "../../../core/node/options.ts";
 import { WATCHER, type Watcher } from "../../../core/node/watcher.ts";
+import type { SourceLine } from "../../../testing/checkers/facts.ts";
+import { SNAPSHOTS_CHECK } from "../../../testing/checkers/snapshots/check_snapshots.ts";
 import type { TestResult } from "../../runner/result.ts";
 import {
   asHandler,
@@ -101,7 +103,18 @@ export class SimulationObserver implements Watcher<Stack> {
       printed.push({ process, text: message.line });
       return { ...message, printed: printed.length - 1 };
     });
-    return { result: { ...simulated, messages }, processes, printed };
+    const findings = simulated.findings.map((finding) =>
+      finding.check === SNAPSHOTS_CHECK
+        ? { ...finding, places: this.#locateReplica() }
+        : finding
+    );
+    return { result: { ...simulated, messages, findings }, processes, printed };
+  }
+
+  /** Returns the line with `new Replica`, which has registered Raft's handlers. */
+  #locateReplica(): SourceLine[] {
+    const [{ file, line } = {}] = this.#handlers.get("appendEntries") ?? [];
+    return file && line ? [{ file, line, name: "" }] : [];
   }
 
   #createReport(node: string, { messages }: TestResult): Report {

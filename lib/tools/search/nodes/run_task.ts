@@ -2,6 +2,7 @@
  * Carries out the tasks that a search gives to a simulator's worker: loading a
  * module, running a seed, locating a hang, capturing stacks, and shrinking.
  */
+import { SNAPSHOTS_CHECK } from "../../../testing/checkers/snapshots/check_snapshots.ts";
 import { SIMULATION_DEFAULTS } from "../../../testing/sim/options.ts";
 import {
   shrink,
@@ -132,6 +133,9 @@ async function runSeed(
     nodes: options.nodes ?? SIMULATION_DEFAULTS.nodes,
     clientsPerNode: options.clientsPerNode,
     notes: await listNotes(finished, choices),
+    restoreGap: result.findings.find(({ check, outcome }) =>
+      check === SNAPSHOTS_CHECK && outcome === "pass"
+    )?.text,
     counted: toSeedResult(planned, result),
     trace: inFull ? recording.trace : [],
   };

@@ -39,6 +39,8 @@ export interface RunResult extends Required<Omit<ShortRun, "options">> {
   nodes: number;
   /** Set in the runs of a challenge, whose clients each stay with one node. */
   clientsPerNode: number | undefined;
+  /** Says why a replica's `restore` never ran, if the nodes have a replica. */
+  restoreGap: string | undefined;
   /** The figures for the tables of statistics. */
   counted: SeedResult;
   /** The lines of the trace, with `inFull`. */

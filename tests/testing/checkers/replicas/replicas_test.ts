@@ -59,6 +59,7 @@ async function simulate(
     network: { latency: { distribution: "constant", meanMs: 1 } },
     durationMs: 1500,
     quietMs: 100,
+    checksSnapshots: false,
     onLog: ({ text }) => logs.push(text),
     ...options,
   }).run();
@@ -157,17 +158,6 @@ Deno.test("replicas: a `restore` that throws is blamed, and nothing else", async
   );
 });
 
-Deno.test("replicas: after a snapshot, the advice names a `save` that omits a part of the state", async () => {
-  const { text } = await simulate((own) => {
-    let count = 0;
-    return { apply: () => own.state.note = ++count };
-  }, { faults: [{ kind: "crash", node: "n2", at: 150, until: 500 }] });
-  assertStringIncludes(
-    text,
-    "n2 has restored a snapshot, so check that 'save' returns the whole state",
-  );
-});
-
 Deno.test("replicas: order counts, unless a snapshot may have changed it", async () => {
   let restoreCount = 0;
   const reversing: Change = (own) => ({
@@ -195,7 +185,7 @@ Deno.test("replicas: results and the order of fields may differ", async () => {
   assertEquals(text, "");
 });
 
-Deno.test("replicas: a faulty `save` gets a warning, and fails the run only if a snapshot is due", async () => {
+Deno.test("replicas: a faulty `save` gets a warning, and fails the comparison only if a snapshot is due", async () => {
   const faulty: Change = () => ({ save: () => Promise.resolve() });
   const { text, logs } = await simulate(faulty, {}, 1000);
   assertEquals(text, "");

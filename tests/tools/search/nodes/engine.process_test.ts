@@ -2,6 +2,7 @@
 import { match } from "node:assert/strict";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { Node } from "../../../../lib/core/node/node.ts";
+import { Replica } from "../../../../lib/protocols/raft/replica.ts";
 import type { Cut } from "../../../../lib/tools/search/engine.ts";
 import {
   NodeEngine,
@@ -496,4 +497,24 @@ test("a diagram refuses a node that the run doesn't have", async () => {
     diagram: { lanes: ["n9"] },
   });
   await assertRejects(() => play(echoes, engine), UsageError, "--only-nodes");
+});
+
+test("a seed finds a wrong `restore`, and points to the replica", async () => {
+  const node = new URL("../../../gallery/entries/module_replica_restore.ts", import.meta.url);
+  const engine = engineOf({ node: node.href, workload: "lin-kv" });
+  const played = await engine.play(trial());
+  match(played.result.findings[0]?.text ?? "", /^snapshots: 'save' or 'restore' loses state/);
+  assertEquals(played.restoreGap, undefined);
+  const observed = await engine.observerOf(played)?.();
+  const [place] = observed?.result.findings[0]?.places ?? [];
+  const lines = Deno.readTextFileSync(place?.file ?? "").split("\n");
+  match(lines[(place?.line ?? 0) - 1] ?? "", /new Replica/);
+});
+
+test("a seed says why a replica's `restore` never ran", async () => {
+  const { restoreGap } = await play((node) => {
+    node.on("echo", ({ body }) => ({ echo: body.echo }));
+    new Replica(node, { apply() {}, read() {}, save() {}, restore() {} });
+  });
+  assertEquals(restoreGap, "'restore' never ran, as no command was applied");
 });
