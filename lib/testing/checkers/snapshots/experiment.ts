@@ -46,7 +46,7 @@ export class Experiment {
    * Returns the first call for which a suspect always has another result than the
    * control. A result that varies by itself proves nothing, so it doesn't count.
    *
-   * @param secondControl Must have the control's result, too.
+   * @param secondControl Must have the control's result in every repetition.
    */
   findDifference(
     suspect: Preparation,
@@ -55,8 +55,7 @@ export class Experiment {
     const actual = suspect().perform(this.#calls);
     let candidates = this.#listDifferences(actual);
     for (let i = 0; i < REPEATS && candidates.size > 0; i++) {
-      const control = i % 2 === 0 ? secondControl : this.#control;
-      const expectedAgain = control().perform(this.#calls);
+      const expectedAgain = secondControl().perform(this.#calls);
       const actualAgain = suspect().perform(this.#calls);
       candidates = new Map(
         [...candidates].filter(([index, { expected, actual }]) =>
