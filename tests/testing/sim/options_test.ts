@@ -157,7 +157,8 @@ const EFFECTS: { [Name in keyof Required<SimulationOptions>]: Effect<Name> } = {
   checksSnapshots: {
     value: false,
     given: { setUp: replicating },
-    holds: ({ findings }) => findings.every(({ check }) => check !== "snapshots"),
+    holds: ({ findings }) =>
+      findings.every(({ check }) => check !== "snapshots"),
   },
   onlyOperations: {
     value: [1],

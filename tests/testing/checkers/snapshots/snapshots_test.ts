@@ -183,7 +183,9 @@ Deno.test("snapshots: the details of an error count, but its text doesn't", asyn
     };
   };
   assertStringIncludes(
-    await reasons(refusing((count) => new RpcError(20, "no", { details: { count } }))),
+    await reasons(
+      refusing((count) => new RpcError(20, "no", { details: { count } })),
+    ),
     'fails with error 20 {"text":"no","count":0}',
   );
   assertEquals(await gaps(refusing((n) => new RpcError(20, `no ${n}`))), []);
@@ -328,7 +330,9 @@ Deno.test("snapshots: each command counts once, however many replicas apply it",
 Deno.test("snapshots: the test changes neither the trace nor the logs", async () => {
   const observe = async (checksSnapshots: boolean) => {
     const logs: string[] = [];
-    const logging: Change = (_, node) => ({ read: () => node.send("lin-tso", { type: "ts" }) && fail() });
+    const logging: Change = (_, node) => ({
+      read: () => node.send("lin-tso", { type: "ts" }) && fail(),
+    });
     const { hash } = await run(logging, {
       nodes: 3,
       checksSnapshots,

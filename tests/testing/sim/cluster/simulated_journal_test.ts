@@ -50,7 +50,10 @@ Deno.test("journals: writing one counts as using it", async () => {
 });
 
 Deno.test("journals: a loss is forgiven if a fault has wiped the journal", async () => {
-  assertEquals(await judgeLoss(read, "g-set", { ...CRASH, wipe: true }), "pass");
+  assertEquals(
+    await judgeLoss(read, "g-set", { ...CRASH, wipe: true }),
+    "pass",
+  );
 });
 
 Deno.test("journals: the stricter check needs a crash, and a journal on each crashed node", async () => {

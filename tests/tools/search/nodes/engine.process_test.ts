@@ -500,10 +500,16 @@ test("a diagram refuses a node that the run doesn't have", async () => {
 });
 
 test("a seed finds a wrong `restore`, and points to the replica", async () => {
-  const node = new URL("../../../gallery/entries/module_replica_restore.ts", import.meta.url);
+  const node = new URL(
+    "../../../gallery/entries/module_replica_restore.ts",
+    import.meta.url,
+  );
   const engine = engineOf({ node: node.href, workload: "lin-kv" });
   const played = await engine.play(trial());
-  match(played.result.findings[0]?.text ?? "", /^snapshots: 'save' or 'restore' loses state/);
+  match(
+    played.result.findings[0]?.text ?? "",
+    /^snapshots: 'save' or 'restore' loses state/,
+  );
   assertEquals(played.restoreGap, undefined);
   const observed = await engine.observerOf(played)?.();
   const [place] = observed?.result.findings[0]?.places ?? [];
