@@ -21,11 +21,8 @@ const PRIVATE_NAME = /[\s.;{}]#[\p{L}_$]/u;
 const IDENTIFIER = /^[\p{L}_$][\p{L}\d_$]*$/u;
 /** A longer path loses its middle in an error message. */
 const MAX_PATH_LENGTH = 100;
-
-/** Whether JSON has a value that may be a replacement. If not, no search is needed. */
-export function mayHaveLostContents(json: string): boolean {
-  return json.includes("{}") || json.includes("null");
-}
+/** Deeper values take the slow way, which needs less of the stack. */
+const MAX_PLAIN_DEPTH = 100;
 
 /**
  * Describes a part of a value that JSON would replace, with its path and the fix;
@@ -39,6 +36,7 @@ export function describeLostContents(
   root: unknown,
   rootName: string,
 ): string | undefined {
+  if (isPlain(root, 0)) return undefined; // fast path
   const unvisited: Place[] = [];
   function visit(
     field: unknown,
@@ -68,6 +66,23 @@ export function describeLostContents(
   return problem;
 }
 
+/** Whether a value consists only of primitives, arrays and object literals that JSON keeps. */
+function isPlain(value: unknown, depth: number): boolean {
+  if (typeof value === "number") return Number.isFinite(value);
+  if (typeof value !== "object" || value === null) return true;
+  if (depth === MAX_PLAIN_DEPTH || "toJSON" in value) return false;
+  if (Array.isArray(value)) {
+    for (let i = 0; i < value.length; i++) {
+      if (!isPlain(value[i], depth + 1)) return false;
+    }
+    return true;
+  }
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  const fields = value as Record<string, unknown>;
+  for (const key in fields) if (!isPlain(fields[key], depth + 1)) return false;
+  return true;
+}
+
 function hasToJson(value: unknown): value is { toJSON(key: string): unknown } {
   return typeof value === "object" && value !== null && "toJSON" in value &&
     typeof value.toJSON === "function";
@@ -79,10 +94,7 @@ function findLoss(value: unknown): Loss | undefined {
     return { name: String(value), replacement: "null", fix };
   }
   if (typeof value !== "object" || value === null) return undefined;
-  if (Array.isArray(value) || value.constructor === Object) {
-    // In Node.js 20, an iterator's constructor is `Object` too.
-    if (!(Symbol.toStringTag in value)) return undefined;
-  }
+  if (Array.isArray(value)) return undefined;
   const hidden = describeHiddenContents(value);
   return hidden && { ...hidden, replacement: "{}" };
 }

@@ -1,6 +1,6 @@
 /** Converts a user's value to JSON without losing a part of it. */
 import { errorMessage } from "./describe_error.ts";
-import { describeLostContents, mayHaveLostContents } from "./lost_contents.ts";
+import { describeLostContents } from "./lost_contents.ts";
 
 /**
  * Returns a value's JSON, or `undefined` for a value that JSON omits.
@@ -17,7 +17,6 @@ export function toJson(value: unknown, name: string): string | undefined {
     const text = `'${name}' is not JSON: ${errorMessage(cause)}`;
     throw new TypeError(text, { cause });
   }
-  if (json === undefined || !mayHaveLostContents(json)) return json;
   const problem = describeLostContents(value, name);
   if (problem !== undefined) throw new TypeError(problem);
   return json;

@@ -2,10 +2,7 @@
 import { isThenable } from "../../util/guard.ts";
 import { isObject } from "../../util/is_object.ts";
 import { isSafeInteger } from "../../util/is_integer.ts";
-import {
-  describeLostContents,
-  mayHaveLostContents,
-} from "../../util/lost_contents.ts";
+import { describeLostContents } from "../../util/lost_contents.ts";
 import { orElse } from "../../util/or_else.ts";
 import { findChangedNumber } from "./exact_numbers.ts";
 import { countParts, mayExceedCount, pruneBelow } from "./json_scan.ts";
@@ -193,7 +190,8 @@ export function encode(message: Message): string {
   if (limitProblem !== undefined) {
     throw new RangeError(`Cannot send as ${limitProblem}`);
   }
-  if (mayLoseContents && mayHaveLostContents(line)) {
+  // Looking for the replacements in the text is faster than a search of the body.
+  if (mayLoseContents && (line.includes("{}") || line.includes("null"))) {
     const loss = describeLostContents(message.body, "body");
     if (loss !== undefined) throw new TypeError(`Cannot send as ${loss}`);
   }

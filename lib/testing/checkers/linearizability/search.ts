@@ -3,10 +3,7 @@
  * their results.
  */
 import { canonical } from "../../../util/canonical.ts";
-import {
-  describeLostContents,
-  mayHaveLostContents,
-} from "../../../util/lost_contents.ts";
+import { describeLostContents } from "../../../util/lost_contents.ts";
 import type { Finding, HistoryEntry } from "../history.ts";
 import { isReadOnly, type SequentialModel, step } from "./model.ts";
 import { type Call, NEVER, Timeline } from "./timeline.ts";
@@ -134,7 +131,6 @@ function searchWithStrategy<State>(
  */
 function keyOf(state: unknown): string {
   const json = canonical(state);
-  if (!mayHaveLostContents(json)) return json;
   const problem = describeLostContents(state, "state");
   if (problem === undefined) return json;
   throw new TypeError(`Cannot compare the model's states as ${problem}`);
