@@ -97,6 +97,7 @@ export class FailureCode {
     if (lead === "background") {
       return this.#text.background().filter((part) => !this.#helpers.has(part));
     }
+    if ("name" in lead) return [...this.#text.functionsNamed(lead.name)];
     if ("place" in lead) {
       const part = this.#text.functionAt(lead.place);
       return part ? [part] : [];

@@ -40,6 +40,8 @@ export type Lead =
   | { verb: Verb; message: TracedMessage }
   /** The function at a place that a checker has named. */
   | { place: Place }
+  /** The functions with a name. */
+  | { name: string }
   /** The code that runs in threads and timers. */
   | "background"
   /** The main loop, which reads the input. */
@@ -51,7 +53,9 @@ export function findLeads(run: Failed): Lead[] {
   if (breaches.length > 0) {
     return breaches.flatMap((mark) => breachLeads(mark, run));
   }
-  if (run.problem.check === SNAPSHOTS_CHECK) return placeLeads(run);
+  if (run.problem.check === SNAPSHOTS_CHECK) {
+    return [{ name: "restore" }, { name: "save" }, ...placeLeads(run)];
+  }
   if (findWrongOutput(run)) return wrongOutputLeads(run);
   if (isReplicatedConflict(run)) return replicatedConflictLeads(run);
   const blamed = findBlamedMarks(run);
@@ -89,6 +93,8 @@ export function findLeads(run: Failed): Lead[] {
  * have computed a wrong value, but a wrong name is where the message is built.
  */
 export function maySuspectCallees(run: Failed): boolean {
+  // The code that creates a replica also names `apply`, which is not at fault.
+  if (run.problem.check === SNAPSHOTS_CHECK) return false;
   const output = findWrongOutput(run);
   if (output === undefined) return true;
   const { keys: missingFields = [], values = [] } = output;

@@ -112,6 +112,10 @@ export class ProgramText {
     return this.#functionAround({ file, line });
   }
 
+  functionsNamed(name: string): readonly Part[] {
+    return this.#definitionsByName.get(name) ?? [];
+  }
+
   /** Returns the branch of a dispatcher around a place, or else its function. */
   partAt(place: Place): Part | undefined {
     return this.#branchAt.get(keyOf(place)) ?? this.functionAt(place);
@@ -130,7 +134,7 @@ export class ProgramText {
       this.#definitions.filter((part) => this.#isNamedAfter(part, type)),
       this.#branches.filter(isForType),
       // The methods in a table of handlers have the bare names of their types.
-      this.#definitionsByName.get(type) ?? [],
+      this.functionsNamed(type),
     ];
     const best = byCertainty.find(isNonEmpty) ?? [];
     return chooseNearest(best, nearFile);

@@ -25,8 +25,10 @@ export function setUp(node: Node, { journal }: SimulatedProcess): void {
     },
     read,
     save: () => Object.fromEntries(map),
-    // Bug (quoted): the key 5 comes back as "5".
-    restore: (state) => map = new Map(Object.entries(state as object)),
+    restore(state) {
+      // Bug (quoted): the key 5 comes back as "5".
+      map = new Map(Object.entries(state as object));
+    },
   }, { journal });
   node.on("read", async ({ body }, limits) => ({
     value: await replica.read(body.key, limits),
