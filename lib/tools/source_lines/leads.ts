@@ -93,8 +93,6 @@ export function findLeads(run: Failed): Lead[] {
  * have computed a wrong value, but a wrong name is where the message is built.
  */
 export function maySuspectCallees(run: Failed): boolean {
-  // The code that creates a replica also names `apply`, which is not at fault.
-  if (run.problem.check === SNAPSHOTS_CHECK) return false;
   const output = findWrongOutput(run);
   if (output === undefined) return true;
   const { keys: missingFields = [], values = [] } = output;

@@ -13,6 +13,7 @@ import {
 } from "../../support/node_process.ts";
 import { root } from "../../support/root.ts";
 import { test, variable } from "../../support/permissions.ts";
+import { journalTest } from "./locking.ts";
 
 const TIMEOUTS = {
   "election-timeout": "400",
@@ -100,26 +101,29 @@ class Processes {
   }
 }
 
-test("lin-kv --journal: acknowledged writes survive killing all nodes at once", async () => {
-  const directory = temporary();
-  const processes = new Processes(`${directory}/not/there/yet`);
-  for (let round = 0; round < 3; round++) {
-    await processes.start();
-    for (const key of NODE_IDS) {
-      if (round > 0) {
-        const { value } = await processes.ask(key, { type: "read", key });
-        assertEquals(value, round - 1);
+journalTest(
+  "lin-kv --journal: acknowledged writes survive killing all nodes at once",
+  async () => {
+    const directory = temporary();
+    const processes = new Processes(`${directory}/not/there/yet`);
+    for (let round = 0; round < 3; round++) {
+      await processes.start();
+      for (const key of NODE_IDS) {
+        if (round > 0) {
+          const { value } = await processes.ask(key, { type: "read", key });
+          assertEquals(value, round - 1);
+        }
+        const { type } = await processes.ask(key, {
+          ...{ type: "write", key, value: round },
+        });
+        assertEquals(type, "write_ok");
       }
-      const { type } = await processes.ask(key, {
-        ...{ type: "write", key, value: round },
-      });
-      assertEquals(type, "write_ok");
+      assertEquals(await processes.kill(), "");
     }
-    assertEquals(await processes.kill(), "");
-  }
-  assertEquals(journalsOf(`${directory}/not/there/yet`), NODE_IDS);
-  Deno.removeSync(directory, { recursive: true });
-});
+    assertEquals(journalsOf(`${directory}/not/there/yet`), NODE_IDS);
+    Deno.removeSync(directory, { recursive: true });
+  },
+);
 
 test({
   name:
@@ -187,43 +191,55 @@ for (
     ],
   ] as const
 ) {
-  test(`${name} --journal: a write can be read after a restart`, async () => {
-    const journal = temporary();
-    const before = await alone(name, { ...options, journal });
-    await before(write);
-    const after = await alone(name, { ...options, journal });
-    const { type: _, msg_id: __, in_reply_to: ___, ...reply } = await after(
-      read,
-    );
-    assertEquals(reply, expected);
-    Deno.removeSync(journal, { recursive: true });
-  });
+  journalTest(
+    `${name} --journal: a write can be read after a restart`,
+    async () => {
+      const journal = temporary();
+      const before = await alone(name, { ...options, journal });
+      await before(write);
+      const after = await alone(name, { ...options, journal });
+      const { type: _, msg_id: __, in_reply_to: ___, ...reply } = await after(
+        read,
+      );
+      assertEquals(reply, expected);
+      Deno.removeSync(journal, { recursive: true });
+    },
+  );
 }
 
-test("--journal: a restarted node keeps its state, and a new Maelstrom run starts empty", async () => {
-  const journal = temporary();
-  const read = { type: "read", key: 1 };
-  const first = await alone("lin-kv", { journal }, 0);
-  await first({ type: "write", key: 1, value: 2 });
-  const restarted = await alone("lin-kv", { journal }, 7);
-  assertEquals((await restarted(read))["value"], 2);
-  const other = await alone("lin-kv", { journal }, 1);
-  assertEquals((await other(read))["code"], 20);
-  assertEquals(journalsOf(journal), ["n1", "n1.old"]);
-  Deno.removeSync(journal, { recursive: true });
-});
+journalTest(
+  "--journal: a restarted node keeps its state, and a new Maelstrom run starts empty",
+  async () => {
+    const journal = temporary();
+    const read = { type: "read", key: 1 };
+    const first = await alone("lin-kv", { journal }, 0);
+    await first({ type: "write", key: 1, value: 2 });
+    const restarted = await alone("lin-kv", { journal }, 7);
+    assertEquals((await restarted(read))["value"], 2);
+    const other = await alone("lin-kv", { journal }, 1);
+    assertEquals((await other(read))["code"], 20);
+    assertEquals(journalsOf(journal), ["n1", "n1.old"]);
+    Deno.removeSync(journal, { recursive: true });
+  },
+);
 
-test("--journal: a test's `init` fails if the journal may hold real data", async () => {
-  const journal = temporary();
-  await alone("lin-kv", { journal });
-  const setUp = await SUBCOMMANDS["lin-kv"]!.load({ ...TIMEOUTS, journal });
-  const test = new TestNode((node) => setUp(node), { init: false });
-  const body = { type: "init", msg_id: 0, node_id: "n1", node_ids: ["n1"] };
-  await test.deliver(JSON.stringify({ id: 0, src: "c0", dest: "n1", body }));
-  assertStringIncludes(`${test.sent()[0]?.body["text"]}`, "another directory");
-  assertEquals(journalsOf(journal), ["n1"]);
-  Deno.removeSync(journal, { recursive: true });
-});
+journalTest(
+  "--journal: a test's `init` fails if the journal may hold real data",
+  async () => {
+    const journal = temporary();
+    await alone("lin-kv", { journal });
+    const setUp = await SUBCOMMANDS["lin-kv"]!.load({ ...TIMEOUTS, journal });
+    const test = new TestNode((node) => setUp(node), { init: false });
+    const body = { type: "init", msg_id: 0, node_id: "n1", node_ids: ["n1"] };
+    await test.deliver(JSON.stringify({ id: 0, src: "c0", dest: "n1", body }));
+    assertStringIncludes(
+      `${test.sent()[0]?.body["text"]}`,
+      "another directory",
+    );
+    assertEquals(journalsOf(journal), ["n1"]);
+    Deno.removeSync(journal, { recursive: true });
+  },
+);
 
 Deno.test("--journal is refused with --log gossip and --on gossip", async () => {
   for (
