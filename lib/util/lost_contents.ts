@@ -121,10 +121,9 @@ export function describeHiddenContents(
   const isBuiltIn = Object.prototype.toString.call(value) !== "[object Object]";
   if (!isBuiltIn && !hasPrivateState(value)) return undefined;
   if (value instanceof Number || value instanceof Boolean) return undefined;
+  const className = value.constructor?.name || "a class";
   return {
-    name: `an instance of ${
-      value.constructor?.name || "a class"
-    } without public fields`,
+    name: `an instance of ${className} without public fields`,
     fix: "use a plain object, or give the class a method toJSON",
   };
 }

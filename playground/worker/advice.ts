@@ -93,9 +93,9 @@ function adviceOnStaleRead({ remedy }: Cause): Linked[] {
 
 function adviceOnStoredNull({ messages: [write] }: Cause): Linked[] {
   const field = write?.body.type === "cas" ? "to" : "value";
-  // JSON writes NaN as null, and leaves out a field that is undefined.
+  // JSON leaves out a field that is undefined.
   return write?.body[field] === null
-    ? ["NaN becomes null. Is the name of a field wrong?"]
+    ? []
     : ["Does the function of kv.update return the new value?"];
 }
 

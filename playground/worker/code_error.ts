@@ -23,7 +23,6 @@ import {
 } from "./handler_errors.ts";
 import type { Problem } from "./headline.ts";
 import type { LoggedError } from "./log.ts";
-import { explainSet } from "./lost_set.ts";
 import { findMissingKey } from "./missing_key.ts";
 import { findOnlyCall } from "./script_lines.ts";
 import {
@@ -105,13 +104,13 @@ function isKeyValueWorkload({ replies = {} }: Evidence["workload"]): boolean {
 /** Explains an error in the log. If it mentions a missing value, a misspelt field may be its cause. */
 function explainLoggedError(
   logged: LoggedError,
-  { script, fields, trace }: Evidence,
+  { script, fields }: Evidence,
 ): Failure {
   const error = addHandlerLine(logged, script);
   const cause = mentionsMissingValue(error)
     ? findWrongField(fields, script)
     : undefined;
-  if (!cause) return explainSet(error, trace);
+  if (!cause) return error;
   const place = cause.line === error.line ? "" : `In line ${cause.line}, `;
   return { ...error, message: `${error.message}. ${place}${cause.message}` };
 }

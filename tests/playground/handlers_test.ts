@@ -12,7 +12,6 @@ import {
   timeoutsMatter,
 } from "../../playground/worker/handler_errors.ts";
 import { LoopDetector } from "../../playground/worker/loop_detector.ts";
-import { explainSet } from "../../playground/worker/lost_set.ts";
 import { findOnlyCall } from "../../playground/worker/script_lines.ts";
 import {
   findWrongField,
@@ -67,17 +66,6 @@ Deno.test("the error of a handler or its reply has the handler's line", () => {
   assertEquals(lineOf({ type: "read" }), 2);
   assertEquals(lineOf({ type: "read" }, 7), 7);
   assertEquals(lineOf({}), undefined);
-});
-
-Deno.test("an error about a Set that arrived as an empty object says so", () => {
-  const explain = (message: string, body: object) =>
-    explainSet({ message }, [JSON.stringify({ e: "send", body })]).message
-      .includes("'seen' arrived as {}");
-  const error = "TypeError: body.seen is not iterable";
-  assertEquals(explain(error, { seen: new Set([1]) }), true);
-  assertEquals(explain("seen.has is not a function", { seen: {} }), true);
-  assertEquals(explain(error, { seen: [1] }), false);
-  assertEquals(explain("TypeError: oops", { seen: {} }), false);
 });
 
 Deno.test("a handler is blamed for a timeout only if it has returned nothing, and the timeouts matter", () => {

@@ -232,9 +232,8 @@ export class Kv<V = unknown> {
         // `fn` may mutate its argument, but the compare-and-set needs the original.
         const to = fn(copyData(from));
         if (!isThenable(to)) return accept(to);
-        return awaitWithinLimits(node, to as PromiseLike<V>, limits).then(
-          accept,
-        ).catch(fail);
+        const result = awaitWithinLimits(node, to as PromiseLike<V>, limits);
+        return result.then(accept).catch(fail);
       } catch (error) {
         fail(error);
       }

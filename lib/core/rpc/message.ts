@@ -124,10 +124,9 @@ export function decode(line: string): Message {
   const number = findChangedNumber(line, message.body);
   if (number === undefined) return message;
   const shown = number.slice(0, MAX_SHOWN_LENGTH);
+  const changed = Number(number);
   throw new InvalidMessageError(
-    `JavaScript would change the number ${shown} to ${
-      Number(number)
-    }: send it as a string`,
+    `JavaScript would change the number ${shown} to ${changed}: send it as a string`,
     message,
   );
 }

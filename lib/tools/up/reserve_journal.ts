@@ -5,6 +5,7 @@ import { FileJournal } from "../../protocols/raft/file_journal.ts";
 import { lockJournal, type Unlock } from "../../protocols/raft/file_lock.ts";
 import type { Settings } from "../../protocols/raft/settings.ts";
 import { readOwner } from "../../protocols/raft/storage.ts";
+import { errorMessage } from "../../util/describe_error.ts";
 import { isSameList } from "../../util/is_same_list.ts";
 import { orElse } from "../../util/or_else.ts";
 
@@ -28,7 +29,7 @@ export function reserveJournal(
   id: string,
   user: JournalUser,
 ): Unlock {
-  mkdirSync(directory, { recursive: true });
+  createDirectory(directory);
   const path = join(directory, id);
   const holder = `gyre up of the cluster "${user.cluster}"`;
   const release = lockJournal(path, ".up.lock", holder);
@@ -43,6 +44,17 @@ export function reserveJournal(
     throw error;
   } finally {
     journal.unlock();
+  }
+}
+
+function createDirectory(directory: string): void {
+  try {
+    mkdirSync(directory, { recursive: true });
+  } catch (error) {
+    const reason = errorMessage(error);
+    throw new Error(
+      `the journals can't be kept in ${directory} (${reason}): choose another directory with --journals DIR`,
+    );
   }
 }
 

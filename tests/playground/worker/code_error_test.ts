@@ -176,18 +176,15 @@ Deno.test("code error: a few timeouts, or refusals of keys that clients choose, 
   );
 });
 
-Deno.test("code error: a logged error gets its cause: a wrong field, a Set, or a missing await", () => {
-  const trace = toTrace(send(1, 1, "n0", "n1", { seen: {} }));
+Deno.test("code error: a logged error gets its cause: a wrong field, or a missing await", () => {
   const explain = (message: string, line?: number, fields = {}) =>
     findCodeError({
       ...HEALTHY,
-      trace,
       lastError: { failure: { message, line }, entry: entry(fields) },
     });
   assertEquals([
     explain("got NaN", 2),
     explain("got undefined", 4),
-    explain("seen is not iterable", 1),
     explain("", undefined, { type: "add", field: "value" }),
   ], [{
     message: 'got NaN. body.dleta is undefined: "add" only has body.delta',
@@ -196,10 +193,6 @@ Deno.test("code error: a logged error gets its cause: a wrong field, a Set, or a
     message:
       'got undefined. In line 2, body.dleta is undefined: "add" only has body.delta',
     line: 4,
-  }, {
-    message:
-      "seen is not iterable. 'seen' arrived as {}: JSON has no Set, so send [...seen]",
-    line: 1,
   }, {
     message: `'value' in the reply to "add" is a promise: add await`,
     line: 4,

@@ -274,7 +274,7 @@ Deno.test("a longer run is a whole multiple of the first, with the same rate of 
 
 Deno.test("session: a wrong answer without a known cause has the first warning before it", async () => {
   const warn = (ms: number) =>
-    `node.after(${ms}, () => node.send("n0", { type: "a", map: new Map() }));`;
+    `node.after(${ms}, () => node.send("n0", { type: "a" }, "extra"));`;
   for (const [ms, isShown] of [[1, true], [900, false]] as const) {
     using session = await start(WRONG + warn(ms));
     await session.seek({ atMs: 1200 });

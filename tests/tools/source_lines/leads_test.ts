@@ -15,6 +15,7 @@ import {
 async function leadsOf(args: string, program: FakeProgram): Promise<string> {
   const leads = findLeads(await observe(args, program)).map((lead) => {
     if (typeof lead === "string") return lead;
+    if ("name" in lead) return lead.name;
     return "place" in lead
       ? `line ${lead.place.line}`
       : `${lead.verb} ${lead.message.body.type}`;

@@ -138,6 +138,16 @@ test("a journal keeps its workload, unless it is about to be set aside or doesn'
   assertEquals(label("d"), "d\n");
 });
 
+test("a directory that can't be created is refused with the option that chooses another", () => {
+  const directory = join(folderWith({ file: "" }), "file", "journals");
+  const user = { cluster: "gyre", nodeIds, isNew: false };
+  assertThrows(
+    () => reserveJournal(directory, "n1", user),
+    Error,
+    "--journals DIR",
+  );
+});
+
 test("a journal of other nodes is refused, unless it is about to be set aside", () => {
   const directory = recorded("n1");
   const reserve = (nodeIds: string[], isNew = false) =>
