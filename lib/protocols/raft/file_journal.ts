@@ -225,21 +225,21 @@ export function journalsIn(
 }
 
 /**
- * Splits text into lines, and drops an unfinished write at the end. An ending that no
- * crash could have left is returned, so that the reader notices the damage.
+ * Splits text into lines, and drops an unfinished write at the end. A whole record is
+ * never dropped, even if its line break is missing or damaged.
  */
 function splitIntoCompleteLines(text: string): string[] {
   const lines = text.split("\n");
   const ending = lines.pop() ?? "";
-  // The first line is written atomically.
-  const isDamaged = lines.length === 0 || hasDamagedLineBreak(ending);
-  if (ending !== "" && isDamaged) lines.push(ending);
+  // The first line is written atomically, so it can only be damaged.
+  const isUnfinished = lines.length > 0 && !isJsonObject(ending) &&
+    !isJsonObject(ending.slice(0, -1));
+  if (ending !== "" && !isUnfinished) lines.push(ending);
   return lines;
 }
 
-/** Whether a text is a whole JSON object, and then a character instead of a line break. */
-function hasDamagedLineBreak(ending: string): boolean {
-  return isObject(orElse(() => JSON.parse(ending.slice(0, -1)), undefined));
+function isJsonObject(text: string): boolean {
+  return isObject(orElse(() => JSON.parse(text), undefined));
 }
 
 /** Returns the first of `path`, `path.2`, `path.3` and so on that doesn't exist. */

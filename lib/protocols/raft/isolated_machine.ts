@@ -109,6 +109,7 @@ export class IsolatedMachine {
     }
     try {
       const value = requireSync(this.#machine[method](copyJson(input)), method);
+      if (method === "apply") checkIsNoCollection(value);
       return { value: copyJson(value, `${method}()`) };
     } catch (error) {
       if (isRpcError(error)) return this.#toRefusal(error);
@@ -127,4 +128,12 @@ export class IsolatedMachine {
       return { code, text };
     }
   }
+}
+
+/** `(command) => map.set(key, value)` returns the whole map, which is rarely meant. */
+function checkIsNoCollection(result: unknown): void {
+  if (!(result instanceof Map || result instanceof Set)) return;
+  throw new TypeError(
+    `'apply' has returned a ${result.constructor.name}, which JSON turns into {}: to return nothing, put braces around its body; to return the contents, use [...value]`,
+  );
 }

@@ -82,6 +82,6 @@ function parseRecord(line: string, index: number): Record<string, unknown> {
 function damageError(index: number, problem: string): Error {
   const lineNumber = index + 1;
   return new Error(
-    `the journal is damaged, as line ${lineNumber} ${problem}. Move the file away, and the node gets its data from the others`,
+    `the journal is damaged, as line ${lineNumber} ${problem}. If a majority of the nodes still has its data, move the file away, and this node gets the data from them. Otherwise this file may have the only copy`,
   );
 }

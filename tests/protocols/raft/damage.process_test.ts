@@ -51,10 +51,11 @@ test("only the unfinished last line is dropped, wherever the write has stopped",
   const original = recorded("n1");
   const complete = recordedLines().slice(0, -1);
   const start = original.lastIndexOf(LINE_BREAK, -2) + 1;
-  for (let end = start; end < original.length; end++) {
+  for (let end = start; end < original.length - 1; end++) {
     assertEquals(linesOf(original.slice(0, end)), complete);
   }
   open(complete);
+  assertEquals(linesOf(original.slice(0, -1)), recordedLines());
 });
 
 test("a missing, repeated or swapped line is damage too", () => {

@@ -223,6 +223,15 @@ Deno.test("replica: a Map in a result becomes error 13", async () => {
   assertStringIncludes(error.message, "'apply().map' is a Map");
 });
 
+Deno.test("replica: an `apply` that returns a Map or a Set itself is told how to return nothing", async () => {
+  for (const state of [new Map(), new Set()]) {
+    const machine = { ...recordingMachine(), apply: () => state };
+    const cluster = await Replicas.start(() => machine);
+    const { error } = await cluster.outcomeOf(cluster.replicas.n1.command(1));
+    assertStringIncludes(`${error}`, "put braces around its body");
+  }
+});
+
 Deno.test("replica: a Map in the result of `save` is logged, and the log stays whole", async () => {
   const machines = {} as Record<Id, ReturnType<typeof recordingMachine>>;
   const save = () => ({ map: new Map([[1, 2]]) });
