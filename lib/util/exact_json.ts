@@ -3,7 +3,12 @@
  * all their digits, and `1.0` is distinct from `1`.
  */
 import { orElse } from "./or_else.ts";
-import { NUMBER_MARK, unmark, WholeFloat } from "./whole_float.ts";
+import {
+  NUMBER_MARK,
+  unmark,
+  VerbatimNumber,
+  WholeFloat,
+} from "./whole_float.ts";
 
 // Every unsafe integer and whole float matches one of these two patterns. Testing
 // them one after the other is faster than a combined pattern. The smallest
@@ -77,7 +82,7 @@ export function parseExact(
 
 /**
  * Parses JSON so that {@linkcode stringifyExact} writes its numbers as they were
- * typed. A number that JavaScript would write differently becomes an opaque value.
+ * typed. A number that JavaScript would write differently becomes a {@linkcode VerbatimNumber}.
  *
  * @param mayRespell Whether such a number may stay a number, as 1.50 may become 1.5.
  * @throws {SyntaxError} The text is not JSON.
@@ -90,7 +95,7 @@ export function parseVerbatim(
     const isNumber = /^[-\d]/.test(token);
     if (!isNumber || String(Number(token)) === token) return undefined;
     if (mayRespell(token)) return undefined;
-    return { toJSON: () => NUMBER_MARK + token };
+    return new VerbatimNumber(token);
   });
 }
 

@@ -4,7 +4,7 @@
  * would give the wrong answer.
  */
 import { isObject } from "./is_object.ts";
-import { WholeFloat } from "./whole_float.ts";
+import { VerbatimNumber, WholeFloat } from "./whole_float.ts";
 
 export function isJsonNumber(
   value: unknown,
@@ -14,5 +14,6 @@ export function isJsonNumber(
 }
 
 export function isJsonObject(value: unknown): value is Record<string, unknown> {
-  return isObject(value) && !(value instanceof WholeFloat);
+  return isObject(value) &&
+    !(value instanceof WholeFloat || value instanceof VerbatimNumber);
 }

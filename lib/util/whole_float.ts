@@ -1,4 +1,4 @@
-/** Represents floats such as `1.0`, which Maelstrom distinguishes from integers. */
+/** Represents numbers that JavaScript would respell, such as `1.0`, which Maelstrom distinguishes from 1. */
 
 /**
  * `JSON.stringify` can write neither `1.0` nor a bigint. Such a number is written as
@@ -23,6 +23,19 @@ export class WholeFloat {
 
   toJSON(): string {
     return NUMBER_MARK + this.toString();
+  }
+}
+
+/** A JSON number that keeps its spelling, such as `1e400`. */
+export class VerbatimNumber {
+  readonly #literal: string;
+
+  constructor(literal: string) {
+    this.#literal = literal;
+  }
+
+  toJSON(): string {
+    return NUMBER_MARK + this.#literal;
   }
 }
 

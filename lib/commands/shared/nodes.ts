@@ -35,7 +35,7 @@ function raftOptions(
     journal: {
       text: "DIR",
       help: help(
-        "store the node's state in DIR, so that it survives a restart. Without a journal, a majority of the nodes must keep running. Maelstrom needs an absolute path, because it starts nodes in the system's temporary directory. gyre sim needs a relative one, so that its runs don't share DIR",
+        "store the node's state in DIR, so that it survives a restart. Without a journal, a majority of the nodes must keep running. Use an absolute path for Maelstrom, and a relative one for gyre sim, whose runs can't share DIR",
       ),
     },
     "election-timeout": {

@@ -44,8 +44,15 @@ export async function serveServices(
 /** Answers a request. The endpoint drops an invalid one, as Maelstrom's services do. */
 function answer(endpoint: Endpoint, service: Service, line: string): void {
   const { src, body: { msg_id } } = decodeForRouting(line);
-  // Nodes in other languages may store numbers that JavaScript would change.
-  const body = service.handle(parseVerbatim(line, keepsValue) as Message);
+  const body = service.handle(parseVerbatim(line, mayRespell) as Message);
   if (body === undefined || msg_id === undefined) return;
   endpoint.reply(src, { ...body, in_reply_to: msg_id });
+}
+
+/**
+ * Nodes in other languages may store numbers that JavaScript would change. To them, and
+ * to Maelstrom, 1.50 is 1.5, but 2.0 is not 2.
+ */
+function mayRespell(literal: string): boolean {
+  return keepsValue(literal) && !Number.isInteger(Number(literal));
 }

@@ -1,5 +1,5 @@
 /** A node, the services and `gyre ask`, with a fake process, a fake server and a virtual clock. */
-import { assertEquals, assertRejects } from "@std/assert";
+import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { LineProcess } from "../../../lib/tools/process/line_process.ts";
 import { ask } from "../../../lib/tools/up/ask.ts";
 import { Launcher } from "../../../lib/tools/up/launcher.ts";
@@ -276,6 +276,27 @@ test("services: an admitted request gets a reply if it has an id", async () => {
     );
   }
   assertEquals(bodies(client), [{ type: "read_ok", value: 1, in_reply_to: 2 }]);
+});
+
+test("services: numbers keep their values, and are compared as in Maelstrom", async () => {
+  const client = new FakeClient();
+  await serveServices(client.connection, SUBJECTS, () => true);
+  const ask = (fields: string) => {
+    const body = `{"key":9007199254740993,"msg_id":1,${fields}}`;
+    client.deliver(
+      "gyre.lin-kv.n1",
+      `{"src":"n1","dest":"lin-kv","body":${body}}`,
+    );
+    return client.take().at(-1)!.text;
+  };
+  ask('"type":"write","value":[1541815603606036480,2.0,1.50]');
+  const cas = (from: string) => ask(`"type":"cas","from":${from},"to":1e400`);
+  assertStringIncludes(
+    cas("[1541815603606036480,2,1.5]"),
+    "current value [1541815603606036480 2.0 1.5] is not",
+  );
+  assertStringIncludes(cas("[1541815603606036480,2.0,1.5]"), "cas_ok");
+  assertStringIncludes(ask('"type":"read"'), '"value":1e400');
 });
 
 test("ask: the request follows a sign of life, and each kind of silence has its error", async () => {
