@@ -13,7 +13,7 @@ export function setUp(node: Node): void {
   });
   node.on("read", () => ({ messages: [...seen] }));
   node.every(500, () => {
-    // Bug: JSON turns the Set into {}.
+    // Bug: JSON would turn the Set into {}.
     // Repair: for (const peer of node.peers) node.send(peer, { type: "gossip", seen: [...seen] });
     for (const peer of node.peers) node.send(peer, { type: "gossip", seen });
   });
