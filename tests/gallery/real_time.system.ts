@@ -26,6 +26,8 @@ const OPTIONS: Record<string, string[]> = {
     "--rate=100",
     "--time-limit=10",
   ],
+  // A busy machine sends too few requests in the entry's 0.1 s.
+  "kafka_forwards_wrongly.cjs": ["--time-limit=1"],
   "txn_locks_cross.cjs": ["--latency=5", "--concurrency=10"],
 };
 

@@ -24,7 +24,7 @@ function setUp(node) {
 export async function everywhere() {
   /** @type {string[]} */
   const sent = [];
-  const node = new Node({ rpcTimeoutMs: 1 });
+  const node = new Node({ rpcTimeoutMs: 1, firstMsgId: 0 });
   node.connect({ send: (line) => sent.push(line) });
   const init = { type: "init", msg_id: 0, node_id: "n1", node_ids: ["n1"] };
   node.receive(JSON.stringify({ src: "c0", dest: "n1", body: init }));
