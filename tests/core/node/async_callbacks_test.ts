@@ -8,6 +8,7 @@ import {
   rpcQuorum,
 } from "../../../lib/mod.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
+import { sharedListenerOf } from "../../../lib/util/on_abort.ts";
 
 /** Retries an attempt that always fails. Returns the number of attempts, and the error. */
 async function retryInVain(optionsFor: (test: TestNode) => RetryOptions) {
@@ -134,4 +135,15 @@ Deno.test("each limit of a fan-out ends a pending `isGood`", async () => {
     );
     assertEquals<unknown>(end, expected);
   }
+});
+
+Deno.test("a wait for `retryIf` ends at its deadline however late it starts, and lets go of the signal", async () => {
+  const { signal } = new AbortController();
+  const end = await endOf(async ({ node }) => {
+    await node.sleep(100);
+    const attempt = () => Promise.reject("no");
+    await retry(node, attempt, { deadline: 300, signal, retryIf: never });
+  });
+  assertEquals<unknown>(end, ["no", 300]);
+  assertEquals(sharedListenerOf(signal), undefined);
 });

@@ -15,6 +15,9 @@ class Account {
     return this.#balance--;
   }
 }
+class Unread {
+  #value = 1;
+}
 class Savings extends Account {
   note = undefined;
   onChange = () => {};
@@ -35,6 +38,7 @@ const LOSSY: [unknown, string, string][] = [
   [new Error("no"), "an Error", "String(error)"],
   [Promise.resolve(1), "a promise", "await it"],
   [new Account(), "an instance of Account", "toJSON"],
+  [new Unread(), "an instance of Unread", "toJSON"],
   [new Savings(), "an instance of Savings", "toJSON"],
   [new WithGetter(), "an instance of WithGetter", "toJSON"],
   [/a/, "an instance of RegExp", "toJSON"],
@@ -82,7 +86,14 @@ Deno.test("values that lose nothing are sent", () => {
   const cycle = { self: {}, seen: new Set([1]), toJSON: () => 1 };
   cycle.self = cycle;
   const values = [
-    ...[new Marker(), Object.create(null), { gone: undefined }, [], null],
+    ...[
+      { toJSON: 1 },
+      new Marker(),
+      Object.create(null),
+      { gone: undefined },
+      [],
+      null,
+    ],
     ...[new Sums(), cycle, new Public(), new Date(0), Object(1), Object(true)],
     Object.assign(new Error("no"), { code: 1 }),
   ];

@@ -1,5 +1,5 @@
 /** How long a process keeps the lock of a journal. `process_faults.process_test.ts` has two processes. */
-import { assertEquals, assertThrows } from "@std/assert";
+import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { linKv } from "../../../lib/mod.ts";
 import { FileJournal } from "../../../lib/protocols/raft/file_journal.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
@@ -49,6 +49,19 @@ test("a locked journal can be read, but no method changes it", () => {
     ]
   ) assertThrows(write, Error, "is in use by another process");
   assertEquals(journal.read(), ["1"]);
+});
+
+test("a refusal names the last process that took the lock", () => {
+  const journal = new FileJournal(`${folder}/named`);
+  journal.lock();
+  journal.unlock();
+  using file = openLock("named.lock");
+  file.lockSync(true);
+  const { message } = assertThrows(() => journal.lock(), Error);
+  assertMatch(
+    message,
+    RegExp(`by a node of .+ \\(process ${Deno.pid}\\): stop`),
+  );
 });
 
 test("a node keeps the lock until it has closed", async () => {
