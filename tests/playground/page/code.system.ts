@@ -1224,10 +1224,24 @@ inPage(
     await playground.openEditor("broadcast");
     await playground.write(`export function setUp(node) {
   for (const type of ["topology", "broadcast"]) node.on(type, () => ({}));
-  node.on("read", () => ({ messages: new Set() }));
+  node.on("read", () => ({ messages: {} }));
 }`);
     await playground.page.locator(".code .error").getByText(
       /^Line 3: .*a set printed as one/,
+    ).waitFor();
+  },
+);
+
+inPage(
+  "a Set in a reply is reported at the line of its handler",
+  async (playground) => {
+    await playground.openEditor("broadcast");
+    await playground.write(`export function setUp(node) {
+  for (const type of ["topology", "broadcast"]) node.on(type, () => ({}));
+  node.on("read", () => ({ messages: new Set() }));
+}`);
+    await playground.page.locator(".code .error").getByText(
+      /^Line 3: .*'body.messages' is a Set/,
     ).waitFor();
   },
 );
