@@ -1,7 +1,7 @@
 /** The program `gyre`: it feeds stdin through `TextLineStream` to a node. */
 import config from "./deno.json" with { type: "json" };
-import { denoHost } from "./lib/commands/shared/deno_host.ts";
-import { runCommandIn, runNode } from "./lib/commands/shared/dispatcher.ts";
+import { denoHost } from "./lib/commands/deno_host.ts";
+import { runCommandIn, runNode } from "./lib/commands/dispatcher.ts";
 import { pipe } from "./lib/core/stdio/pipe.ts";
 
 const host = denoHost(import.meta, config.version);

@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import {
   NO_WORDS,
   readTestCommand,
-} from "../lib/commands/shared/test_options/options.ts";
+} from "../lib/commands/test_options/options.ts";
 import { writeMessages } from "../lib/tools/report/store/messages_file.ts";
 import { TimedLogs } from "../lib/tools/report/store/timed_logs.ts";
 import type { SentMessage } from "../lib/tools/runner/network.ts";

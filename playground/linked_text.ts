@@ -1,5 +1,5 @@
 /** Turns the parts of an explanation into text. */
-import { joinPhrases } from "../lib/testing/explain/phrases.ts";
+import { joinPhrases } from "../lib/testing/causes/phrases.ts";
 import { LESSONS } from "./lessons/mod.ts";
 import type { Linked } from "./linked.ts";
 

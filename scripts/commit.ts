@@ -1,6 +1,6 @@
 /** Writes the commit of a build into it, for `gyre --version`. */
 
-/** The declaration in `lib/commands/shared/dispatcher.ts`, after compilation. */
+/** The declaration in `lib/commands/dispatcher.ts`, after compilation. */
 const PLACEHOLDER = 'BUILD_COMMIT = ""';
 
 /**

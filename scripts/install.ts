@@ -101,7 +101,7 @@ function prepare(deno: string): void {
       "cache",
       "lib/tools/process/wasi/shim.ts",
       "lib/tools/search/nodes/strip_types.ts",
-      "lib/commands/shared/picking/stated/shell_words.ts",
+      "lib/commands/picking/stated/shell_words.ts",
     ],
     ["run", "-A", "scripts/assets.ts", "player.txt"],
   ];

@@ -1,6 +1,6 @@
 /** The exercise's two sample cases and its reaper, with the parts that `main.ts` joins. */
 import { assertEquals } from "@std/assert";
-import { runNode } from "../lib/commands/shared/dispatcher.ts";
+import { runNode } from "../lib/commands/dispatcher.ts";
 import { callbacks } from "../lib/mod.ts";
 import { pipe } from "../lib/core/stdio/pipe.ts";
 import { TestNode } from "../lib/testing/unit/mod.ts";

@@ -1,7 +1,7 @@
 /**
  * Runs a command whose flags are declared in a table. Each table entry defines a
  * flag's name, help text, default and validation. For an example, see
- * `lib/commands/shared/test_options/flags.ts`.
+ * `lib/commands/test_options/flags.ts`.
  */
 import { type CommandHelp, formatHelp } from "./help.ts";
 import { type Arguments, parseFlags, type Syntax } from "./parse_flags.ts";

@@ -2,7 +2,7 @@
  * Plays a recorded run. The page talks to this session as it does to a
  * simulation, but the frames come from a fixed trace.
  */
-import { isClient } from "../../lib/testing/explain/messages/message.ts";
+import { isClient } from "../../lib/testing/causes/messages/message.ts";
 import { isSetUpClient } from "../../lib/testing/maelstrom/clients.ts";
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import type { Frame, NodeState, NodeView } from "../frame.ts";

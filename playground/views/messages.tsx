@@ -3,7 +3,7 @@
  * selected message.
  */
 import type { VNode } from "preact";
-import { isClient } from "../../lib/testing/explain/messages/message.ts";
+import { isClient } from "../../lib/testing/causes/messages/message.ts";
 import { plural } from "../../lib/util/plural.ts";
 import { goToMessage } from "../page/causes.ts";
 import { formatMs } from "../page/format_ms.ts";

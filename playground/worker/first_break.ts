@@ -7,7 +7,7 @@ import type {
   HistoryEntry,
   Playback,
 } from "../../lib/testing/sim/mod.ts";
-import { explain } from "../../lib/testing/explain/explain.ts";
+import { explain } from "../../lib/testing/causes/explain.ts";
 import type { Broken } from "../frame.ts";
 import type { Point } from "../protocol.ts";
 import { parseEvent } from "./trace_event.ts";

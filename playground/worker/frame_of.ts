@@ -2,7 +2,7 @@
  * Turns a snapshot of the simulation into a frame for the page. A frame
  * contains only what the page shows, because up to 60 are sent per second.
  */
-import { isClient } from "../../lib/testing/explain/messages/message.ts";
+import { isClient } from "../../lib/testing/causes/messages/message.ts";
 import type { HistoryEntry, Snapshot } from "../../lib/testing/sim/mod.ts";
 import type { Broken, Cut, Frame, Lost, WaitingClient } from "../frame.ts";
 import type { FirstBreak } from "./first_break.ts";

@@ -1,5 +1,5 @@
 /** Sums up a failed check in a few words for learners. */
-import { formatValue } from "../../lib/testing/explain/phrases.ts";
+import { formatValue } from "../../lib/testing/causes/phrases.ts";
 import type { Facts, HistoryEntry } from "../../lib/testing/sim/mod.ts";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 

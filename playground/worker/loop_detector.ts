@@ -2,10 +2,10 @@
  * Looks for a forwarding loop, in which nodes pass the same message on without
  * end, while a run plays.
  */
-import { describeCause } from "../../lib/testing/explain/causes/rules.ts";
-import { LoopFinder } from "../../lib/testing/explain/detectors/simulated_loop.ts";
-import { toExactContentKey } from "../../lib/testing/explain/messages/relevance.ts";
-import { MessageTable } from "../../lib/testing/explain/messages/table.ts";
+import { describeCause } from "../../lib/testing/causes/rules/rules.ts";
+import { LoopFinder } from "../../lib/testing/causes/detectors/simulated_loop.ts";
+import { toExactContentKey } from "../../lib/testing/causes/messages/relevance.ts";
+import { MessageTable } from "../../lib/testing/causes/messages/table.ts";
 import type { Failure } from "../failure.ts";
 
 /**

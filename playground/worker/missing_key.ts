@@ -1,5 +1,5 @@
 /** Notices nodes that ask a store for a key again and again, although nobody creates it. */
-import { isClient } from "../../lib/testing/explain/messages/message.ts";
+import { isClient } from "../../lib/testing/causes/messages/message.ts";
 import { STORED_REPLY_TYPE } from "../../lib/testing/maelstrom/services.ts";
 import { ErrorCode } from "../../lib/util/errors.ts";
 import type { Failure } from "../failure.ts";

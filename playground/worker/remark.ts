@@ -2,9 +2,9 @@
  * Remarks on a run that has passed all checks, but has a weakness that a
  * learner should know about.
  */
-import { describeCause } from "../../lib/testing/explain/causes/rules.ts";
-import { STORM_PER_REQUEST } from "../../lib/testing/explain/detectors/storm.ts";
-import { explain } from "../../lib/testing/explain/explain.ts";
+import { describeCause } from "../../lib/testing/causes/rules/rules.ts";
+import { STORM_PER_REQUEST } from "../../lib/testing/causes/detectors/storm.ts";
+import { explain } from "../../lib/testing/causes/explain.ts";
 import {
   isAboutSending,
   sendingFixText,

@@ -2,7 +2,7 @@
  * Tracks a number that the nodes keep in a key-value service, such as a shared
  * counter, so that the page can show it.
  */
-import { Linker } from "../../lib/testing/explain/messages/linker.ts";
+import { Linker } from "../../lib/testing/causes/messages/linker.ts";
 import type { Frame } from "../frame.ts";
 import { isSharedStore, type SendEvent } from "./trace_event.ts";
 

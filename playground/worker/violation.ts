@@ -1,6 +1,6 @@
 /** Explains a violation to learners. */
-import { describeCauseInPhrases } from "../../lib/testing/explain/causes/rules.ts";
-import { say } from "../../lib/testing/explain/phrases.ts";
+import { describeCauseInPhrases } from "../../lib/testing/causes/rules/rules.ts";
+import { say } from "../../lib/testing/causes/phrases.ts";
 import type {
   Cause,
   HistoryEntry,

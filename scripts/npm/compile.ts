@@ -19,7 +19,7 @@ const INLINE_MAP =
 
 /** The modules that import a package which is not optional, with the licences by package. */
 const BUNDLED: Readonly<Record<string, Record<string, string>>> = {
-  "lib/commands/shared/picking/stated/shell_words": { "shell-quote": "MIT" },
+  "lib/commands/picking/stated/shell_words": { "shell-quote": "MIT" },
   "lib/tools/report/pages/formatter": {
     "highlight.js": "BSD-3-Clause",
     marked: "MIT",

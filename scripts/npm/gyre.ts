@@ -6,7 +6,7 @@ import {
   type Host,
   runCommandIn,
   runNode,
-} from "../../lib/commands/shared/dispatcher.ts";
+} from "../../lib/commands/dispatcher.ts";
 
 const host: Host = {
   version: config.version,

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { assertEquals } from "@std/assert";
 import { main as ask } from "../../lib/commands/ask/main.ts";
 import { network } from "../../lib/commands/shared/cluster_flags.ts";
-import type { Command } from "../../lib/commands/shared/commands.ts";
+import type { Command } from "../../lib/commands/commands.ts";
 import { main as status } from "../../lib/commands/status/main.ts";
 import { main as up } from "../../lib/commands/up/main.ts";
 import { ConnectionFailure } from "../../lib/protocols/nats/connection.ts";

@@ -2,8 +2,8 @@
 import { EventEmitter } from "node:events";
 import { join } from "node:path";
 import process from "node:process";
-import { singleRequest } from "../../lib/commands/shared/challenges/arguments.ts";
-import { withArguments } from "../../lib/commands/shared/challenges/raw_arguments.ts";
+import { singleRequest } from "../../lib/commands/challenges/arguments.ts";
+import { withArguments } from "../../lib/commands/challenges/raw_arguments.ts";
 import { computer } from "../../lib/commands/shared/computer.ts";
 import type { Round } from "../../lib/commands/shared/round/round.ts";
 import type { MachineOptions } from "../../lib/tools/process/open_machine.ts";

@@ -1,8 +1,8 @@
 /** The help of `gyre`, of each command, and of each workload. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
-import { CHALLENGE } from "../../lib/commands/shared/challenges/arguments.ts";
-import { SUBCOMMANDS } from "../../lib/commands/shared/nodes.ts";
+import { CHALLENGE } from "../../lib/commands/challenges/arguments.ts";
+import { SUBCOMMANDS } from "../../lib/commands/nodes.ts";
 import { readCommandLine } from "../../lib/core/stdio/program.ts";
 import { CHALLENGES } from "../../lib/testing/maelstrom/challenges.ts";
 import { parseFlags } from "../../lib/util/command_line.ts";

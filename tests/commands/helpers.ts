@@ -3,7 +3,7 @@ import { format } from "node:util";
 import type {
   RunContext,
   Workshop,
-} from "../../lib/commands/shared/challenges/command.ts";
+} from "../../lib/commands/challenges/command.ts";
 import { UsageError } from "../../lib/util/command_line.ts";
 import { replaced } from "../support/replaced.ts";
 

@@ -1,7 +1,7 @@
 /** A bug of Gyre is called one. */
 import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
-import { resultOfError } from "../../lib/commands/shared/challenges/attempt.ts";
+import { resultOfError } from "../../lib/commands/challenges/attempt.ts";
 import { WorkerError } from "../../lib/tools/search/watched_worker.ts";
 import { outcome } from "../support/outcome.ts";
 import { test } from "../support/permissions.ts";

@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import process from "node:process";
-import type { COMMANDS } from "../../lib/commands/shared/commands.ts";
+import type { COMMANDS } from "../../lib/commands/commands.ts";
 import { test } from "../support/permissions.ts";
 import { inFolder } from "../support/commands/folder.ts";
 import { GYRE } from "../support/commands/repository.ts";

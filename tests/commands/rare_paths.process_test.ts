@@ -4,19 +4,16 @@ import { join, relative } from "node:path";
 import { assertEquals } from "@std/assert";
 import { LEAKS } from "../../lib/commands/leaks/flags.ts";
 import { prepareExperiment } from "../../lib/commands/leaks/prepare.ts";
-import { malformedChallenges } from "../../lib/commands/shared/challenges/arguments.ts";
-import { takesValue } from "../../lib/commands/shared/challenges/raw_arguments.ts";
+import { malformedChallenges } from "../../lib/commands/challenges/arguments.ts";
+import { takesValue } from "../../lib/commands/challenges/raw_arguments.ts";
 import { conclude, type ShownRun } from "../../lib/commands/shared/conclude.ts";
 import { orderRows } from "../../lib/commands/shared/round/order.ts";
-import { formatRowSection } from "../../lib/commands/shared/table/details.ts";
-import type { Row } from "../../lib/commands/shared/table/row.ts";
-import { tableLines } from "../../lib/commands/shared/table/table.ts";
-import {
-  createView,
-  LiveTable,
-} from "../../lib/commands/shared/table/table_view.ts";
-import { parseConcurrency } from "../../lib/commands/shared/test_options/cluster.ts";
-import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
+import { formatRowSection } from "../../lib/commands/table/details.ts";
+import type { Row } from "../../lib/commands/table/row.ts";
+import { tableLines } from "../../lib/commands/table/table.ts";
+import { createView, LiveTable } from "../../lib/commands/table/table_view.ts";
+import { parseConcurrency } from "../../lib/commands/test_options/cluster.ts";
+import { TEST } from "../../lib/commands/test_options/flags.ts";
 import { SIM } from "../../lib/commands/sim/flags.ts";
 import { readProgramSearch } from "../../lib/commands/sim/program_options.ts";
 import { toShownRun } from "../../lib/commands/sim/shown_run.ts";

@@ -4,8 +4,8 @@
  */
 import { fileURLToPath } from "node:url";
 import { LEAKS_COMMAND } from "../../lib/commands/leaks/main.ts";
-import type { ChallengeCommand } from "../../lib/commands/shared/challenges/command.ts";
-import { eachChallenge } from "../../lib/commands/shared/challenges/each_challenge.ts";
+import type { ChallengeCommand } from "../../lib/commands/challenges/command.ts";
+import { eachChallenge } from "../../lib/commands/challenges/each_challenge.ts";
 import { needsBin } from "../../lib/commands/sim/arguments.ts";
 import { SIM } from "../../lib/commands/sim/flags.ts";
 import { TEST_COMMAND } from "../../lib/commands/test/main.ts";

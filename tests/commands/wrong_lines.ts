@@ -2,9 +2,9 @@
  * Tries many command lines in the working directory, and prints their errors as
  * JSON, by line. No line starts a program or opens a connection.
  */
-import type { ChallengeCommand } from "../../lib/commands/shared/challenges/command.ts";
-import type { Command } from "../../lib/commands/shared/commands.ts";
-import { eachChallenge } from "../../lib/commands/shared/challenges/each_challenge.ts";
+import type { ChallengeCommand } from "../../lib/commands/challenges/command.ts";
+import type { Command } from "../../lib/commands/commands.ts";
+import { eachChallenge } from "../../lib/commands/challenges/each_challenge.ts";
 import { LEAKS_COMMAND } from "../../lib/commands/leaks/main.ts";
 import { main as replay } from "../../lib/commands/replay/main.ts";
 import { simCommand } from "../../lib/commands/sim/command.ts";

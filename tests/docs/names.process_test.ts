@@ -1,6 +1,6 @@
 /** The manual explains the names that users meet in results, in the help and in its own examples. */
 import { assert, assertEquals } from "@std/assert";
-import { ALL_RULES } from "../../lib/testing/explain/causes/programs.ts";
+import { ALL_RULES } from "../../lib/testing/causes/rules/programs.ts";
 import { WORKLOAD_NAMES } from "../../lib/testing/maelstrom/workloads.ts";
 import { SCENARIOS } from "../../lib/testing/sim/scenarios/scenarios.ts";
 import { test } from "../support/permissions.ts";

@@ -1,5 +1,5 @@
 /** Generates `docs/reference/options.md` from the tables behind `--help`. */
-import { SUBCOMMANDS } from "../../lib/commands/shared/nodes.ts";
+import { SUBCOMMANDS } from "../../lib/commands/nodes.ts";
 import { CHALLENGES } from "../../lib/testing/maelstrom/challenges.ts";
 import { WORKLOADS } from "../../lib/testing/maelstrom/workloads.ts";
 import type { CommandLine } from "../../lib/util/command_line.ts";

@@ -12,7 +12,7 @@ import {
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { COMMANDS } from "../../lib/commands/shared/commands.ts";
+import { COMMANDS } from "../../lib/commands/commands.ts";
 import { npmProgram, OLD_DENO } from "../support/npm_program.ts";
 import { PAGE } from "./exercise/page.ts";
 import { hasOfficialRuntime } from "../support/official_runtime.ts";

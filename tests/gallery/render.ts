@@ -3,8 +3,8 @@ import {
   closingRows,
   openingRows,
   storyRows,
-} from "../../lib/commands/shared/challenges/verdict_rows.ts";
-import { tableLines } from "../../lib/commands/shared/table/table.ts";
+} from "../../lib/commands/challenges/verdict_rows.ts";
+import { tableLines } from "../../lib/commands/table/table.ts";
 import { reportHtml } from "../../lib/tools/report/pages/first_screen.ts";
 import { storyScreen } from "../../lib/tools/report/pages/story_screen.ts";
 import { BRIEF } from "../../lib/tools/report/story/style.ts";

@@ -27,25 +27,25 @@ const RULES: Record<string, WrongRule> = {
   "each message with an in_reply_to is a reply": {
     breaks: "spelling",
     entry: "counter_overwrites",
-    file: "testing/explain/messages/linker.ts",
+    file: "testing/causes/messages/linker.ts",
     change: ["isNonZeroId(body.in_reply_to)", "body.in_reply_to != null"],
   },
   "each id that starts with c is a client's": {
     breaks: "spelling",
     entry: "broadcast_gives_up",
-    file: "testing/explain/messages/message.ts",
+    file: "testing/causes/messages/message.ts",
     change: [" && /^c\\d+$/.test(id)", ""],
   },
   "copies differ only in their ids": {
     breaks: "spelling",
     entry: "flood_forwards_copies",
-    file: "testing/explain/messages/table.ts",
+    file: "testing/causes/messages/table.ts",
     change: ["type, this.payloadOf(message)]", "type, dataOf(message.body)]"],
   },
   "a value may be in any field": {
     breaks: "spelling",
     entry: "broadcast_gives_up",
-    file: "testing/explain/detectors/missing_value.ts",
+    file: "testing/causes/detectors/missing_value.ts",
     change: [
       "= listCarriers(addition.value, table)",
       "= table.internal.filter(({ body: { msg_id, in_reply_to, ...data } }) => JSON.stringify(data).split(/\\W/).includes(`${addition.value}`))",
@@ -66,7 +66,7 @@ const RULES: Record<string, WrongRule> = {
   "a value's waits overlap": {
     breaks: "figures",
     entry: "broadcast_slow_batches",
-    file: "testing/explain/messages/spread.ts",
+    file: "testing/causes/messages/spread.ts",
     change: [
       "sentMs - reachedMs(src)",
       "sentMs - Math.min(...nodes.map(reachedMs))",
@@ -75,7 +75,7 @@ const RULES: Record<string, WrongRule> = {
   "a node got a value from its last sender": {
     breaks: "claims",
     entry: "broadcast_ignores_gossip",
-    file: "testing/explain/detectors/carriers.ts",
+    file: "testing/causes/detectors/carriers.ts",
     change: ["arrived.find(", "arrived.findLast("],
   },
   "a call belongs to its node's oldest request": {
@@ -96,7 +96,7 @@ const RULES: Record<string, WrongRule> = {
   "each failing cas rests on an old read": {
     breaks: "claims",
     entry: "counter_never_unlocks",
-    file: "testing/explain/detectors/repeats.ts",
+    file: "testing/causes/detectors/repeats.ts",
     change: ["isStaleCas(copies, table) ?", "true ?"],
   },
   "a counter's read is found to have the expected sum": {

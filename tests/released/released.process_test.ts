@@ -10,7 +10,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { pnCounterWorkload, Simulation } from "@gyre/node/sim";
 import config from "../../deno.json" with { type: "json" };
 import { readCommandLine } from "../../lib/core/stdio/program.ts";
-import { SUBCOMMANDS } from "../../lib/commands/shared/nodes.ts";
+import { SUBCOMMANDS } from "../../lib/commands/nodes.ts";
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
 import { test } from "../support/permissions.ts";

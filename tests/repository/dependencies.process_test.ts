@@ -6,7 +6,7 @@ import config from "../../deno.json" with { type: "json" };
 import { filesLike } from "../support/files.ts";
 import { root } from "../support/root.ts";
 import { test } from "../support/permissions.ts";
-import { ALL_RULES } from "../../lib/testing/explain/causes/programs.ts";
+import { ALL_RULES } from "../../lib/testing/causes/rules/programs.ts";
 
 const STATIC_IMPORTS =
   /^(?:import|export)\b[^;"]*?\bfrom\s*"([^"]+)"|^import\s*"([^"]+)"/gm;
@@ -101,7 +101,7 @@ const LIB = {
   util: "",
   core: "rpc node stdio",
   protocols: "peers raft nats solutions",
-  testing: "checkers maelstrom unit trace elections explain diagram sim",
+  testing: "checkers maelstrom unit trace elections causes diagram sim",
   tools:
     "system languages process up runner diagnosis source report debugging source_lines search leaks",
   commands: "",
@@ -169,10 +169,10 @@ test("files import only from their own folder and from lower ones", () => {
 
 test("the analysis of a run imports no wording", () => {
   const wording =
-    /\/(words|causes|trail)\/|\/(phrases|evidence_lines|explain)\.ts$/;
+    /\/(words|rules|trail)\/|\/(phrases|evidence_lines|explain)\.ts$/;
   const imports = importsByFile(
-    "lib/testing/explain/messages",
-    "lib/testing/explain/detectors",
+    "lib/testing/causes/messages",
+    "lib/testing/causes/detectors",
     "lib/tools/diagnosis/analysis",
   );
   assertEquals(
@@ -183,7 +183,7 @@ test("the analysis of a run imports no wording", () => {
 
 /** The files that lay a diagnosis out for the terminal, a table and the first screen of a report. */
 const RENDERERS =
-  /\/tools\/source\/|\/report\/(story|evidence|diagram|text|terminal\/(result_text|command_result)|pages\/(story_screen|story_panes|first_screen|selection|excerpt_renderer|figures_pane))\b|\/shared\/table\/(table|row|details)\.ts/;
+  /\/tools\/source\/|\/report\/(story|evidence|diagram|text|terminal\/(result_text|command_result)|pages\/(story_screen|story_panes|first_screen|selection|excerpt_renderer|figures_pane))\b|\/commands\/table\/(table|row|details)\.ts/;
 
 test("the renderers of a diagnosis neither name nor load anything that reads a run", () => {
   const reading = /\/runner\/|\/diagnosis\/(stacks\/|trail\/|examine|case)/;
@@ -289,7 +289,7 @@ test("only a few files use Deno, and only a few of the library use node:fs or no
       .filter((file) => file.endsWith(".ts"))
       .filter((file) => globals.test(code(new URL(file, lib))));
   assertEquals(touching(/\bDeno[.;]/).sort(), [
-    "commands/shared/deno_host.ts",
+    "commands/deno_host.ts",
     "core/stdio/deno.ts",
     "protocols/raft/file_lock.ts",
     "tools/process/assets.ts",

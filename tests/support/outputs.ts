@@ -1,6 +1,6 @@
 /** Renders one stored result in the outputs that a single command doesn't print. */
-import { formatRowAsJson } from "../../lib/commands/shared/table/row_json.ts";
-import { tableLines } from "../../lib/commands/shared/table/table.ts";
+import { formatRowAsJson } from "../../lib/commands/table/row_json.ts";
+import { tableLines } from "../../lib/commands/table/table.ts";
 import { lastLine } from "../../lib/commands/test/watch/last_line.ts";
 import type { Diagnosed } from "../../lib/tools/diagnosis/diagnose.ts";
 import { runsPage } from "../../lib/tools/report/pages/runs_page.ts";

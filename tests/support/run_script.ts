@@ -2,7 +2,7 @@
 import type { EventEmitter } from "node:events";
 import process from "node:process";
 import { format } from "node:util";
-import type { Command } from "../../lib/commands/shared/commands.ts";
+import type { Command } from "../../lib/commands/commands.ts";
 import type { Outcome } from "./outcome.ts";
 import { fixFirstSeed } from "./form.ts";
 

@@ -1,12 +1,12 @@
 /** Reads command lines of `gyre test`, without running the command. */
 import { assert } from "@std/assert";
-import { singleRequest } from "../../lib/commands/shared/challenges/arguments.ts";
+import { singleRequest } from "../../lib/commands/challenges/arguments.ts";
 import {
   readTestCommand,
   type TestCommand,
-} from "../../lib/commands/shared/test_options/options.ts";
+} from "../../lib/commands/test_options/options.ts";
 import { givenValues, parseFlags } from "../../lib/util/command_line.ts";
-import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
+import { TEST } from "../../lib/commands/test_options/flags.ts";
 
 /**
  * Reads the arguments of `gyre test`.

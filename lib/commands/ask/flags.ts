@@ -1,7 +1,7 @@
 /** The command line of `gyre ask`. */
 import type { CommandLine } from "../../util/command_line.ts";
 import { CLUSTER_FLAGS, ENVIRONMENT } from "../shared/cluster_flags.ts";
-import { COMMANDS } from "../shared/commands.ts";
+import { COMMANDS } from "../commands.ts";
 
 /** The syntax and help of `gyre ask`. */
 export const ASK: CommandLine<typeof CLUSTER_FLAGS> = {

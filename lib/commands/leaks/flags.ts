@@ -9,9 +9,9 @@ import {
   type Flags,
   numberIn,
 } from "../../util/command_line.ts";
-import { COMMANDS } from "../shared/commands.ts";
-import { CHALLENGE_USAGE, TEST } from "../shared/test_options/flags.ts";
-import { NO_WORDS, readTestCommand } from "../shared/test_options/options.ts";
+import { COMMANDS } from "../commands.ts";
+import { CHALLENGE_USAGE, TEST } from "../test_options/flags.ts";
+import { NO_WORDS, readTestCommand } from "../test_options/options.ts";
 
 /** The defaults of `--max-seconds`, in virtual time and in real time. */
 export const MAX_SECONDS = { virtual: 120, real: 300 };

@@ -2,10 +2,10 @@
 import process from "node:process";
 import { CHALLENGES, workloadOf } from "../../testing/maelstrom/challenges.ts";
 import type { Flags } from "../../util/command_line.ts";
-import type { ChallengeCommand } from "../shared/challenges/command.ts";
-import { eachChallenge } from "../shared/challenges/each_challenge.ts";
-import type { Self } from "../shared/commands.ts";
-import { typedCommand } from "../shared/suggestions/typed_command.ts";
+import type { ChallengeCommand } from "../challenges/command.ts";
+import { eachChallenge } from "../challenges/each_challenge.ts";
+import type { Self } from "../commands.ts";
+import { typedCommand } from "../suggestions/typed_command.ts";
 import { CHECKABLE, LEAKS } from "./flags.ts";
 import { type ExperimentSettings, prepareExperiment } from "./prepare.ts";
 import { runExperiment } from "./run.ts";

@@ -7,15 +7,15 @@ import {
 } from "../../tools/report/invocation.ts";
 import type { TestOptions } from "../../tools/runner/options.ts";
 import { givenValues, UsageError } from "../../util/command_line.ts";
-import { describeRealTime } from "../shared/build.ts";
-import type { Request, Task, Workshop } from "../shared/challenges/command.ts";
+import { describeRealTime } from "../program/build.ts";
+import type { Request, Task, Workshop } from "../challenges/command.ts";
 import { computer } from "../shared/computer.ts";
-import { commandsAfterLeaks } from "../shared/suggestions/other_commands.ts";
+import { commandsAfterLeaks } from "../suggestions/other_commands.ts";
 import {
   randomSeed,
   readTestCommand,
   type TestCommand,
-} from "../shared/test_options/options.ts";
+} from "../test_options/options.ts";
 import { CHECKABLE, type LEAKS, MAX_SECONDS } from "./flags.ts";
 
 /**

@@ -23,13 +23,10 @@ import {
 } from "../../tools/report/terminal/command_result.ts";
 import { deferred } from "../../util/deferred.ts";
 import { onAbort } from "../../util/on_abort.ts";
-import type { RunContext, TaskResult } from "../shared/challenges/command.ts";
+import type { RunContext, TaskResult } from "../challenges/command.ts";
 import { computer } from "../shared/computer.ts";
-import {
-  describeRepeat,
-  withSeed,
-} from "../shared/suggestions/same_command.ts";
-import { shellCommand } from "../shared/suggestions/typed_command.ts";
+import { describeRepeat, withSeed } from "../suggestions/same_command.ts";
+import { shellCommand } from "../suggestions/typed_command.ts";
 import type { ExperimentSettings } from "./prepare.ts";
 
 /** The contents of `results.json`, which `--json` prints, too. */

@@ -4,7 +4,7 @@ import {
   type Flags,
   oneOf,
 } from "../../util/command_line.ts";
-import { COMMANDS } from "../shared/commands.ts";
+import { COMMANDS } from "../commands.ts";
 import { RUNTIMES } from "./project.ts";
 
 const FLAGS = {

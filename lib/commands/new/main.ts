@@ -7,7 +7,7 @@ import { type Files, writeFiles } from "../../tools/process/files.ts";
 import { runCommand, UsageError } from "../../util/command_line.ts";
 import { errorCode, errorMessage } from "../../util/describe_error.ts";
 import { quoted } from "../../util/shell.ts";
-import type { Self } from "../shared/commands.ts";
+import type { Self } from "../commands.ts";
 import { NEW } from "./flags.ts";
 import { ownPackage } from "./package.ts";
 import {

@@ -6,7 +6,7 @@ import {
   nonEmpty,
   numberIn,
 } from "../../util/command_line.ts";
-import { COMMANDS } from "../shared/commands.ts";
+import { COMMANDS } from "../commands.ts";
 
 const FLAGS = {
   bin: {

@@ -11,12 +11,12 @@ import { UsageError } from "../../util/command_line.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { plainText } from "../../util/plain_text.ts";
 import { HIDDEN } from "../../util/secrets.ts";
-import { build } from "../shared/build.ts";
-import type { Start } from "../shared/challenges/edit_request.ts";
-import { programArguments } from "../shared/challenges/raw_arguments.ts";
-import { withProgramFor } from "../shared/picking/programs.ts";
-import { resolveProgram } from "../shared/program.ts";
-import { shellCommand } from "../shared/suggestions/typed_command.ts";
+import { build } from "../program/build.ts";
+import type { Start } from "../challenges/edit_request.ts";
+import { programArguments } from "../challenges/raw_arguments.ts";
+import { withProgramFor } from "../picking/programs.ts";
+import { resolveProgram } from "../program/program.ts";
+import { shellCommand } from "../suggestions/typed_command.ts";
 import { REPLAY, type ReplayArguments } from "./flags.ts";
 
 /**

@@ -10,7 +10,7 @@ import type { NodeCommand } from "../../tools/languages/runtime.ts";
 import { paintFor } from "../../tools/report/terminal/verdict_colour.ts";
 import { onInterrupt } from "../../tools/system/interrupt.ts";
 import { quoted } from "../../util/shell.ts";
-import { EXIT_INTERRUPTED } from "../shared/commands.ts";
+import { EXIT_INTERRUPTED } from "../commands.ts";
 import type { ReplayArguments } from "./flags.ts";
 
 /** The wait after the last input, in case that input makes the node crash, in ms. */

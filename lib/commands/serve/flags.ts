@@ -4,7 +4,7 @@ import {
   type Flags,
   numberIn,
 } from "../../util/command_line.ts";
-import { COMMANDS } from "../shared/commands.ts";
+import { COMMANDS } from "../commands.ts";
 
 const FLAGS = {
   port: {

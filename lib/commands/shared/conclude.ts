@@ -36,12 +36,12 @@ import { diagnosedResult } from "../../tools/report/terminal/result_text.ts";
 import { failureKind } from "../../tools/search/judge.ts";
 import { lackOfObserver } from "../../tools/source_lines/observable.ts";
 import { errorMessage } from "../../util/describe_error.ts";
-import type { RunContext } from "./challenges/command.ts";
+import type { RunContext } from "../challenges/command.ts";
 import { lookForLines, type Repeatable } from "./look_for_lines.ts";
 import {
   suggestAllAfterPass,
   suggestForReport,
-} from "./suggestions/next_steps.ts";
+} from "../suggestions/next_steps.ts";
 
 /** The results of a run, as they are stored and as `--json` prints them. */
 type ResultsJson = Conclusion["results"];

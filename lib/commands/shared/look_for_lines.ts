@@ -10,9 +10,9 @@ import type { TestRun } from "../../tools/runner/run.ts";
 import { findLines, linesIn } from "../../tools/source_lines/find_lines.ts";
 import type { ObservedRun } from "../../tools/source_lines/observed_run.ts";
 import type { FailedRun } from "../../tools/source_lines/repeat.ts";
-import { build } from "./build.ts";
-import type { RunContext } from "./challenges/command.ts";
-import { USUAL_PACE } from "./test_options/options.ts";
+import { build } from "../program/build.ts";
+import type { RunContext } from "../challenges/command.ts";
+import { USUAL_PACE } from "../test_options/options.ts";
 
 /** The time between updates of the progress line, in ms. */
 const PROGRESS_MS = 100;

@@ -7,7 +7,7 @@ import {
   nonEmpty,
   numberIn,
 } from "../../util/command_line.ts";
-import { COMMANDS } from "../shared/commands.ts";
+import { COMMANDS } from "../commands.ts";
 
 const parseSeconds = numberIn({ min: -1e6, max: 1e6, whole: false });
 

@@ -1,7 +1,7 @@
 /** `gyre show`: prints the messages and log lines of a stored run on one clock. */
 import { SERVICES } from "../../core/node/services.ts";
-import { isClient } from "../../testing/explain/messages/message.ts";
-import type { Conditions } from "../../testing/explain/pointers.ts";
+import { isClient } from "../../testing/causes/messages/message.ts";
+import type { Conditions } from "../../testing/causes/pointers.ts";
 import { Filter } from "../../tools/debugging/filter.ts";
 import { readMessageTable } from "../../tools/debugging/read_messages.ts";
 import { checkNode, openRun } from "../../tools/debugging/stored_run.ts";

@@ -2,9 +2,9 @@
 import { isFile } from "../../tools/languages/shared/folders.ts";
 import type { SearchPlan } from "../../tools/search/plan.ts";
 import { flagsWithTrait, UsageError } from "../../util/command_line.ts";
-import { isChallengeWord } from "../shared/challenges/arguments.ts";
-import { endOfOptions } from "../shared/challenges/raw_arguments.ts";
-import { locateSaved } from "../shared/saved/location.ts";
+import { isChallengeWord } from "../challenges/arguments.ts";
+import { endOfOptions } from "../challenges/raw_arguments.ts";
+import { locateSaved } from "../saved/location.ts";
 import {
   DEFAULT_SECONDS,
   DEFAULT_SEEDS,

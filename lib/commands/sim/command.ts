@@ -16,11 +16,11 @@ import type {
   ChallengeCommand,
   RunContext,
   TaskResult,
-} from "../shared/challenges/command.ts";
+} from "../challenges/command.ts";
 import { conclude } from "../shared/conclude.ts";
-import { commandsAfterSearch } from "../shared/suggestions/other_commands.ts";
-import { changeFlags } from "../shared/suggestions/same_command.ts";
-import { shellCommand } from "../shared/suggestions/typed_command.ts";
+import { commandsAfterSearch } from "../suggestions/other_commands.ts";
+import { changeFlags } from "../suggestions/same_command.ts";
+import { shellCommand } from "../suggestions/typed_command.ts";
 import { keepLastNode, needsBin } from "./arguments.ts";
 import { SIM } from "./flags.ts";
 import { EarlyFailure } from "./early_failure.ts";

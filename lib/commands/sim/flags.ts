@@ -17,13 +17,9 @@ import {
   type Parser,
   UsageError,
 } from "../../util/command_line.ts";
-import type { Request } from "../shared/challenges/command.ts";
-import { COMMANDS } from "../shared/commands.ts";
-import {
-  flagList,
-  TEST,
-  type TestTrait,
-} from "../shared/test_options/flags.ts";
+import type { Request } from "../challenges/command.ts";
+import { COMMANDS } from "../commands.ts";
+import { flagList, TEST, type TestTrait } from "../test_options/flags.ts";
 
 /** The limits of a search, unless the user sets one. */
 export const DEFAULT_SEEDS = 500;

@@ -1,8 +1,8 @@
 /** `gyre sim`: searches many short runs for a failure. */
 import process from "node:process";
-import { eachChallenge } from "../shared/challenges/each_challenge.ts";
-import type { Self } from "../shared/commands.ts";
-import { typedCommand } from "../shared/suggestions/typed_command.ts";
+import { eachChallenge } from "../challenges/each_challenge.ts";
+import type { Self } from "../commands.ts";
+import { typedCommand } from "../suggestions/typed_command.ts";
 import { simCommand } from "./command.ts";
 
 /** Runs `gyre sim`, and returns its exit code. */

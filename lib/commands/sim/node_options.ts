@@ -4,8 +4,8 @@ import { SCENARIOS } from "../../testing/sim/scenarios/scenarios.ts";
 import type { NodeSettings } from "../../tools/search/nodes/engine.ts";
 import type { SearchPlan } from "../../tools/search/plan.ts";
 import { oneOf, parseFlags, UsageError } from "../../util/command_line.ts";
-import { CHALLENGE } from "../shared/challenges/arguments.ts";
-import { NO_WORDS } from "../shared/test_options/options.ts";
+import { CHALLENGE } from "../challenges/arguments.ts";
+import { NO_WORDS } from "../test_options/options.ts";
 import { readSeedRange } from "./arguments.ts";
 import {
   listOrNone,

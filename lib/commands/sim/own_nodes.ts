@@ -2,9 +2,9 @@
  * Without a program, a challenge or `--node`, a search tests Gyre's own nodes. A user
  * could take its pass for a verdict on their program, so it says whose nodes they are.
  */
-import type { Notice } from "../shared/challenges/command.ts";
-import { searchOfFolder } from "../shared/suggestions/folder_search.ts";
-import { shellCommand } from "../shared/suggestions/typed_command.ts";
+import type { Notice } from "../challenges/command.ts";
+import { searchOfFolder } from "../suggestions/folder_search.ts";
+import { shellCommand } from "../suggestions/typed_command.ts";
 import type { Parsed } from "./flags.ts";
 
 /**

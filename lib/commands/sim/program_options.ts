@@ -23,11 +23,11 @@ import {
   UsageError,
 } from "../../util/command_line.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
-import { TEST } from "../shared/test_options/flags.ts";
+import { TEST } from "../test_options/flags.ts";
 import {
   describeIgnoredFlag,
   type TestCommand,
-} from "../shared/test_options/options.ts";
+} from "../test_options/options.ts";
 import { readSeedRange, refuse } from "./arguments.ts";
 import { type Parsed, parseNumbers, SIM, type SimRequest } from "./flags.ts";
 import {

@@ -14,8 +14,8 @@ import {
 } from "../../tools/search/real_time/engine.ts";
 import { Runs } from "../../tools/search/real_time/runs.ts";
 import { Workers } from "../../tools/search/workers.ts";
-import { build } from "../shared/build.ts";
-import type { RunContext, Workshop } from "../shared/challenges/command.ts";
+import { build } from "../program/build.ts";
+import type { RunContext, Workshop } from "../challenges/command.ts";
 import { computer } from "../shared/computer.ts";
 import type { SimRequest } from "./flags.ts";
 import { type ProgramSearch, readProgramSearch } from "./program_options.ts";

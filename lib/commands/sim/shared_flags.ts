@@ -2,12 +2,12 @@
 import type { TestOptions } from "../../tools/runner/options.ts";
 import type { SearchedChallenge } from "../../tools/search/beyond_challenge.ts";
 import { givenValues, oneOf } from "../../util/command_line.ts";
-import { TEST, type TestValues } from "../shared/test_options/flags.ts";
+import { TEST, type TestValues } from "../test_options/flags.ts";
 import {
   readTestCommand,
   type TestCommand,
   type TestWords,
-} from "../shared/test_options/options.ts";
+} from "../test_options/options.ts";
 import { listOrNone, type Parsed } from "./flags.ts";
 
 /**

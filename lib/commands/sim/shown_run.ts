@@ -12,8 +12,8 @@ import { playRun } from "../../tools/search/programs/play_run.ts";
 import { createInputDelays } from "../../tools/search/real_time/runs.ts";
 import type { FoundRun } from "../../tools/search/search.ts";
 import type { ShownRun } from "../shared/conclude.ts";
-import { shellCommand } from "../shared/suggestions/typed_command.ts";
-import { USUAL_PACE } from "../shared/test_options/options.ts";
+import { shellCommand } from "../suggestions/typed_command.ts";
+import { USUAL_PACE } from "../test_options/options.ts";
 
 /** The facts about the `gyre sim` command that has found the run. */
 export interface SearchCommand

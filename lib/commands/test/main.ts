@@ -2,13 +2,13 @@
 import process from "node:process";
 import { maelstromLines } from "../../tools/report/terminal/maelstrom_lines.ts";
 import type { Flags } from "../../util/command_line.ts";
-import type { ChallengeCommand } from "../shared/challenges/command.ts";
-import { eachChallenge } from "../shared/challenges/each_challenge.ts";
-import type { Self } from "../shared/commands.ts";
+import type { ChallengeCommand } from "../challenges/command.ts";
+import { eachChallenge } from "../challenges/each_challenge.ts";
+import type { Self } from "../commands.ts";
 import { ROUND_VARIABLE } from "../shared/round/round.ts";
 import { wrapConsole } from "../shared/round/wrap_console.ts";
-import { TEST } from "../shared/test_options/flags.ts";
-import { typedCommand } from "../shared/suggestions/typed_command.ts";
+import { TEST } from "../test_options/flags.ts";
+import { typedCommand } from "../suggestions/typed_command.ts";
 import { isNamedMaelstrom } from "./maelstrom_name.ts";
 import { prepareTest } from "./prepare.ts";
 import { type GradedTest, runTest } from "./run.ts";

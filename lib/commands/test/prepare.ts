@@ -7,23 +7,15 @@ import { startInvocation } from "../../tools/report/invocation.ts";
 import { findSplittingSeed } from "../../tools/runner/splitting_seed.ts";
 import { system } from "../../tools/system/system.ts";
 import { givenValues, UsageError } from "../../util/command_line.ts";
-import { describeRealTime } from "../shared/build.ts";
-import type {
-  Needs,
-  Request,
-  Task,
-  Workshop,
-} from "../shared/challenges/command.ts";
-import { withFlags } from "../shared/challenges/edit_request.ts";
+import { describeRealTime } from "../program/build.ts";
+import type { Needs, Request, Task, Workshop } from "../challenges/command.ts";
+import { withFlags } from "../challenges/edit_request.ts";
 import { computer } from "../shared/computer.ts";
 import { record, type Round } from "../shared/round/round.ts";
-import { commandsAfterTest } from "../shared/suggestions/other_commands.ts";
-import { changeFlags } from "../shared/suggestions/same_command.ts";
-import { TEST } from "../shared/test_options/flags.ts";
-import {
-  readTestCommand,
-  type TestCommand,
-} from "../shared/test_options/options.ts";
+import { commandsAfterTest } from "../suggestions/other_commands.ts";
+import { changeFlags } from "../suggestions/same_command.ts";
+import { TEST } from "../test_options/flags.ts";
+import { readTestCommand, type TestCommand } from "../test_options/options.ts";
 import { isNamedMaelstrom } from "./maelstrom_name.ts";
 import type { GradedTest } from "./run.ts";
 import { readRequestedSamples } from "./samples/command.ts";

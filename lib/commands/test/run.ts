@@ -20,21 +20,15 @@ import { findSplittingSeed } from "../../tools/runner/splitting_seed.ts";
 import { hasBlindSpot, joinCoverage } from "../../tools/search/blind_spots.ts";
 import { mayBeDelay } from "../../tools/search/delays.ts";
 import { onAbort } from "../../util/on_abort.ts";
-import type { RunContext, TaskResult } from "../shared/challenges/command.ts";
-import { withoutSwitch } from "../shared/challenges/raw_arguments.ts";
+import type { RunContext, TaskResult } from "../challenges/command.ts";
+import { withoutSwitch } from "../challenges/raw_arguments.ts";
 import { computer } from "../shared/computer.ts";
 import { conclude, type ShownRun } from "../shared/conclude.ts";
 import { record, recordFolders, type Round } from "../shared/round/round.ts";
-import {
-  describeRepeat,
-  withSeed,
-} from "../shared/suggestions/same_command.ts";
-import { shellCommand } from "../shared/suggestions/typed_command.ts";
-import { TEST } from "../shared/test_options/flags.ts";
-import {
-  randomSeed,
-  type TestCommand,
-} from "../shared/test_options/options.ts";
+import { describeRepeat, withSeed } from "../suggestions/same_command.ts";
+import { shellCommand } from "../suggestions/typed_command.ts";
+import { TEST } from "../test_options/flags.ts";
+import { randomSeed, type TestCommand } from "../test_options/options.ts";
 import { canShrink } from "./can_shrink.ts";
 import type { SampleSet } from "./samples/sample.ts";
 

@@ -1,8 +1,8 @@
 /** Warns of arguments of `gyre test` that probably don't mean what the user thinks. */
 import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
-import { endOfOptions } from "../shared/challenges/raw_arguments.ts";
-import { shellCommand } from "../shared/suggestions/typed_command.ts";
-import type { TestCommand } from "../shared/test_options/options.ts";
+import { endOfOptions } from "../challenges/raw_arguments.ts";
+import { shellCommand } from "../suggestions/typed_command.ts";
+import type { TestCommand } from "../test_options/options.ts";
 
 /** Returns the warnings of a command, and adds those for likely misunderstandings. */
 export function collectWarnings(

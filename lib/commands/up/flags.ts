@@ -11,7 +11,7 @@ import {
   UsageError,
 } from "../../util/command_line.ts";
 import { CLUSTER_FLAGS, ENVIRONMENT, token } from "../shared/cluster_flags.ts";
-import { SUBCOMMANDS } from "../shared/nodes.ts";
+import { SUBCOMMANDS } from "../nodes.ts";
 
 const FLAGS = {
   nodes: {

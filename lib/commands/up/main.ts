@@ -11,7 +11,7 @@ import { runCommand, UsageError } from "../../util/command_line.ts";
 import { deferred } from "../../util/deferred.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 import { quoted } from "../../util/shell.ts";
-import type { Self } from "../shared/commands.ts";
+import type { Self } from "../commands.ts";
 import { UP, type UpArguments } from "./flags.ts";
 import { chooseProgram } from "./program.ts";
 

@@ -9,8 +9,8 @@ import { problemWithProgram } from "../../tools/process/program_file.ts";
 import type { HostOptions } from "../../tools/up/host.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { didYouMean } from "../../util/suggest.ts";
-import type { Self } from "../shared/commands.ts";
-import { SUBCOMMANDS } from "../shared/nodes.ts";
+import type { Self } from "../commands.ts";
+import { SUBCOMMANDS } from "../nodes.ts";
 import type { UpArguments } from "./flags.ts";
 
 /**

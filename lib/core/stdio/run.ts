@@ -108,10 +108,10 @@ async function runCommandLine(
     await writeLine(process.stderr, `${name}: ${text}`);
     return 1;
   }
-  return await runNode(command, options, connect);
+  return await createAndServe(command, options, connect);
 }
 
-async function runNode(
+async function createAndServe(
   { setUp, nodeOptions, serveOptions }: NodeCommand,
   { name, version, output }: ResolvedOptions,
   connect: Connect,

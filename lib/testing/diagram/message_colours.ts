@@ -1,5 +1,5 @@
 /** The colours of messages in diagrams and in the playground. */
-import { isReplyLike } from "../explain/messages/linker.ts";
+import { isReplyLike } from "../causes/messages/linker.ts";
 import type { TracedBody } from "../trace/event.ts";
 
 /** The colour of an indefinite error, after which the outcome is unknown. */

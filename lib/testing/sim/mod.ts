@@ -80,14 +80,11 @@ export type {
   PlainCause,
   StoreCause,
   ValueCause,
-} from "../explain/detectors/cause.ts";
-export { explain, type ExplainedRun } from "../explain/explain.ts";
-export type { Remedy } from "../explain/detectors/cause.ts";
-export type {
-  TracedFault,
-  TracedMessage,
-} from "../explain/messages/message.ts";
-export { describeCause } from "../explain/causes/rules.ts";
+} from "../causes/detectors/cause.ts";
+export { explain, type ExplainedRun } from "../causes/explain.ts";
+export type { Remedy } from "../causes/detectors/cause.ts";
+export type { TracedFault, TracedMessage } from "../causes/messages/message.ts";
+export { describeCause } from "../causes/rules/rules.ts";
 export type { TracedBody, TraceEvent } from "../trace/event.ts";
 export type {
   CallbackMistake,

@@ -1,9 +1,9 @@
 /** Selects the events that `gyre show` prints. */
-import { Linker } from "../../testing/explain/messages/linker.ts";
-import { typeLabelOf } from "../../testing/explain/messages/message.ts";
-import { contains } from "../../testing/explain/messages/relevance.ts";
-import type { MessageTable } from "../../testing/explain/messages/table.ts";
-import type { Conditions } from "../../testing/explain/pointers.ts";
+import { Linker } from "../../testing/causes/messages/linker.ts";
+import { typeLabelOf } from "../../testing/causes/messages/message.ts";
+import { contains } from "../../testing/causes/messages/relevance.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
+import type { Conditions } from "../../testing/causes/pointers.ts";
 import { logText } from "../diagnosis/words/log_lines.ts";
 import type {
   StoredEvent,

@@ -1,11 +1,11 @@
 /** Turns the events of a run into the lines of `gyre show`. */
-import { formatTimelineLine } from "../../testing/explain/evidence_lines.ts";
+import { formatTimelineLine } from "../../testing/causes/evidence_lines.ts";
 import {
   type LinkedMessage,
   Linker,
-} from "../../testing/explain/messages/linker.ts";
-import { formatPreciseSeconds } from "../../testing/explain/phrases.ts";
-import type { StoredMark } from "../../testing/explain/pointers.ts";
+} from "../../testing/causes/messages/linker.ts";
+import { formatPreciseSeconds } from "../../testing/causes/phrases.ts";
+import type { StoredMark } from "../../testing/causes/pointers.ts";
 import { DeadlineHeap, type HeapEntry } from "../../util/deadline_heap.ts";
 import {
   describeFate,

@@ -2,7 +2,7 @@
 import {
   type AddressedBody,
   mayAnswer,
-} from "../../testing/explain/messages/linker.ts";
+} from "../../testing/causes/messages/linker.ts";
 
 /** The delivery of a stored message. The new messages of a replayed node have neither field. */
 export interface Fate {

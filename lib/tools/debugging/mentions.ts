@@ -1,10 +1,10 @@
 /** Finds the places at which a message or a log line mentions a value or a key. */
-import { isClient } from "../../testing/explain/messages/message.ts";
+import { isClient } from "../../testing/causes/messages/message.ts";
 import {
   contains,
   isCollection,
-} from "../../testing/explain/messages/relevance.ts";
-import type { MessageTable } from "../../testing/explain/messages/table.ts";
+} from "../../testing/causes/messages/relevance.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import { canonical } from "../../util/canonical.ts";
 import { parseUnsafeInteger } from "../../util/exact_json.ts";
 

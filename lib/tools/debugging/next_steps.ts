@@ -1,5 +1,5 @@
 /** Turns a diagnosis into the arguments of `gyre show` and `gyre replay`. */
-import type { Conditions } from "../../testing/explain/pointers.ts";
+import type { Conditions } from "../../testing/causes/pointers.ts";
 import { isNonEmpty, lastItem, type NonEmpty } from "../../util/non_empty.ts";
 import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import { storedEvents } from "../report/store/messages_file.ts";

@@ -7,9 +7,9 @@ import {
   isReply,
   type LinkedMessage,
   Linker,
-} from "../../testing/explain/messages/linker.ts";
-import { isClient } from "../../testing/explain/messages/message.ts";
-import type { Blame } from "../../testing/explain/pointers.ts";
+} from "../../testing/causes/messages/linker.ts";
+import { isClient } from "../../testing/causes/messages/message.ts";
+import type { Blame } from "../../testing/causes/pointers.ts";
 import { canonical } from "../../util/canonical.ts";
 import type {
   StoredEvent,

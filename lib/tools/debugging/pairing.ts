@@ -6,7 +6,7 @@
 import {
   type AddressedBody,
   isReply,
-} from "../../testing/explain/messages/linker.ts";
+} from "../../testing/causes/messages/linker.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
 import { canonical } from "../../util/canonical.ts";
 import { roleOf, type TimedMessage } from "./node_script.ts";

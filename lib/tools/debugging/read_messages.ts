@@ -1,8 +1,8 @@
 /** Reads the `messages.jsonl` of a stored run as a stream: a header, and then one event per line. */
 import { createReadStream } from "node:fs";
 import { basename, dirname } from "node:path";
-import { isCollection } from "../../testing/explain/messages/relevance.ts";
-import { MessageTable } from "../../testing/explain/messages/table.ts";
+import { isCollection } from "../../testing/causes/messages/relevance.ts";
+import { MessageTable } from "../../testing/causes/messages/table.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { parsesExactly, tryParseExact } from "../../util/exact_json.ts";
 import { isObject } from "../../util/is_object.ts";

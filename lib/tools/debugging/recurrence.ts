@@ -6,10 +6,10 @@
  * the symptom is that the node withheld a value from a peer, that value is
  * called the "lost value".
  */
-import type { AddressedBody } from "../../testing/explain/messages/linker.ts";
-import { isClient } from "../../testing/explain/messages/message.ts";
-import { contains } from "../../testing/explain/messages/relevance.ts";
-import type { ReplayCheck } from "../../testing/explain/pointers.ts";
+import type { AddressedBody } from "../../testing/causes/messages/linker.ts";
+import { isClient } from "../../testing/causes/messages/message.ts";
+import { contains } from "../../testing/causes/messages/relevance.ts";
+import type { ReplayCheck } from "../../testing/causes/pointers.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
 import { LogErrors } from "../runner/log_errors.ts";
 import {

@@ -7,8 +7,8 @@ import { SERVICES } from "../../core/node/services.ts";
 import {
   type AddressedBody,
   asksForReply,
-} from "../../testing/explain/messages/linker.ts";
-import { isClient } from "../../testing/explain/messages/message.ts";
+} from "../../testing/causes/messages/linker.ts";
+import { isClient } from "../../testing/causes/messages/message.ts";
 import { deferred } from "../../util/deferred.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import type { NodeCommand } from "../languages/runtime.ts";

@@ -1,5 +1,5 @@
 /** Writes the last lines of a replay, which compare it with the stored run. */
-import { MAX_QUOTED_LINE_LENGTH } from "../../testing/explain/phrases.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../testing/causes/phrases.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
 import { plural } from "../../util/plural.ts";
 import { sentText } from "../diagnosis/words/event_words.ts";

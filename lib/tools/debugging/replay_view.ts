@@ -6,9 +6,9 @@
  * Lines that are far from the failure are "folded", that is, left out.
  */
 import { SERVICES } from "../../core/node/services.ts";
-import type { AddressedBody } from "../../testing/explain/messages/linker.ts";
-import { isClient } from "../../testing/explain/messages/message.ts";
-import { MAX_QUOTED_LINE_LENGTH } from "../../testing/explain/phrases.ts";
+import type { AddressedBody } from "../../testing/causes/messages/linker.ts";
+import { isClient } from "../../testing/causes/messages/message.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../testing/causes/phrases.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
 import { gotText, sentText } from "../diagnosis/words/event_words.ts";
 import { plainText } from "../../util/plain_text.ts";

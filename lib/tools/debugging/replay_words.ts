@@ -2,8 +2,8 @@
 import {
   formatPreciseSeconds,
   formatValue,
-} from "../../testing/explain/phrases.ts";
-import type { ReplayCheck } from "../../testing/explain/pointers.ts";
+} from "../../testing/causes/phrases.ts";
+import type { ReplayCheck } from "../../testing/causes/pointers.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
 import { canonical } from "../../util/canonical.ts";
 import { contentText, sentText } from "../diagnosis/words/event_words.ts";

@@ -3,7 +3,7 @@
  * stored run. A message's "role" is a key that is equal for corresponding
  * messages of the two runs.
  */
-import type { AddressedBody } from "../../testing/explain/messages/linker.ts";
+import type { AddressedBody } from "../../testing/causes/messages/linker.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
 import { parseLine } from "../runner/parse_line.ts";
 import {

@@ -4,19 +4,19 @@
  */
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
-import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
-import type { RuleBlame } from "../../testing/explain/causes/rule.ts";
-import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
-import { clientOf, isClient } from "../../testing/explain/messages/message.ts";
+import { ALL_RULES } from "../../testing/causes/rules/programs.ts";
+import type { RuleBlame } from "../../testing/causes/rules/rule.ts";
+import type { AnyCause } from "../../testing/causes/detectors/cause.ts";
+import { clientOf, isClient } from "../../testing/causes/messages/message.ts";
 import {
   lookUpOperations,
   type Subject,
-} from "../../testing/explain/messages/subject.ts";
+} from "../../testing/causes/messages/subject.ts";
 import type {
   Blame,
   Conditions,
   ReplayCheck,
-} from "../../testing/explain/pointers.ts";
+} from "../../testing/causes/pointers.ts";
 import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
 import type { Rejection } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";

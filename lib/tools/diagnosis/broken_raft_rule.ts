@@ -1,12 +1,12 @@
 /** Finds a broken rule of Raft for a hint, at almost no cost for other nodes. */
 import type { DataKind } from "../../testing/checkers/data_kind.ts";
-import type { RaftCause } from "../../testing/explain/detectors/cause.ts";
+import type { RaftCause } from "../../testing/causes/detectors/cause.ts";
 import {
   findBrokenRule,
   mayUseRaft,
-} from "../../testing/explain/detectors/raft/find_broken_rule.ts";
-import type { RunFacts } from "../../testing/explain/messages/links.ts";
-import { MessageTable } from "../../testing/explain/messages/table.ts";
+} from "../../testing/causes/detectors/raft/find_broken_rule.ts";
+import type { RunFacts } from "../../testing/causes/messages/links.ts";
+import { MessageTable } from "../../testing/causes/messages/table.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 

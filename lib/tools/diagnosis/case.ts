@@ -2,15 +2,15 @@
  * Builds the case of a run: the problem with which its verdict starts, the
  * operations behind that problem, and the causes that the run's messages show.
  */
-import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
-import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
-import { explainRetryLoop } from "../../testing/explain/detectors/endless_retry.ts";
+import { ALL_RULES } from "../../testing/causes/rules/programs.ts";
+import type { AnyCause } from "../../testing/causes/detectors/cause.ts";
+import { explainRetryLoop } from "../../testing/causes/detectors/endless_retry.ts";
 import {
   createSubject,
   lookUpOperations,
   type Subject,
-} from "../../testing/explain/messages/subject.ts";
-import type { Mark } from "../../testing/explain/pointers.ts";
+} from "../../testing/causes/messages/subject.ts";
+import type { Mark } from "../../testing/causes/pointers.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import { findExit } from "./analysis/node_error.ts";

@@ -6,7 +6,7 @@ import type {
   Blame,
   Conditions,
   StoredMark,
-} from "../../testing/explain/pointers.ts";
+} from "../../testing/causes/pointers.ts";
 import type { TestResult } from "../runner/result.ts";
 import { findOwnError, type NodeError } from "./analysis/node_error.ts";
 import { gradeOf, type Summary } from "./analysis/summary.ts";

@@ -4,11 +4,7 @@
  * examination. Gyre finds those later, in a repeat of the run.
  */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
-import type {
-  Blame,
-  Conditions,
-  Mark,
-} from "../../testing/explain/pointers.ts";
+import type { Blame, Conditions, Mark } from "../../testing/causes/pointers.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { Stacks } from "../runner/threads/stacks.ts";

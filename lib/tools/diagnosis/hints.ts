@@ -3,7 +3,7 @@
  * Maelstrom overlooks. contributing/adding-a-hint.md has the steps for a new one.
  */
 import { hasAdditions } from "../../testing/checkers/data_kind.ts";
-import { formatSeconds, formatValue } from "../../testing/explain/phrases.ts";
+import { formatSeconds, formatValue } from "../../testing/causes/phrases.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";

@@ -3,10 +3,10 @@ import {
   byArrival,
   isInternal,
   type TracedMessage,
-} from "../../testing/explain/messages/message.ts";
-import type { Subject } from "../../testing/explain/messages/subject.ts";
-import type { MessageTable } from "../../testing/explain/messages/table.ts";
-import type { Blame } from "../../testing/explain/pointers.ts";
+} from "../../testing/causes/messages/message.ts";
+import type { Subject } from "../../testing/causes/messages/subject.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
+import type { Blame } from "../../testing/causes/pointers.ts";
 import type { TestResult } from "../runner/result.ts";
 import { findCrash } from "./analysis/node_error.ts";
 

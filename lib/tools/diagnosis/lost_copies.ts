@@ -3,9 +3,9 @@ import {
   isLost,
   linkOf,
   type TracedMessage,
-} from "../../testing/explain/messages/message.ts";
-import { toExactContentKey } from "../../testing/explain/messages/relevance.ts";
-import type { MessageTable } from "../../testing/explain/messages/table.ts";
+} from "../../testing/causes/messages/message.ts";
+import { toExactContentKey } from "../../testing/causes/messages/relevance.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import { messageAt } from "./message_at.ts";
 
 /** Returns the numbers of a message and, if it was lost, of its lost copies. */

@@ -15,25 +15,25 @@ import {
   mark,
   markReplies,
   MAX_EVIDENCE,
-} from "../../testing/explain/causes/marks.ts";
-import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
-import { findMissingAddition } from "../../testing/explain/detectors/missing_value.ts";
+} from "../../testing/causes/rules/marks.ts";
+import { ALL_RULES } from "../../testing/causes/rules/programs.ts";
+import { findMissingAddition } from "../../testing/causes/detectors/missing_value.ts";
 import {
   isClient,
   isLost,
   linkOf,
   type TracedMessage,
-} from "../../testing/explain/messages/message.ts";
-import { isSentWhileServing } from "../../testing/explain/messages/serving.ts";
-import type { Route } from "../../testing/explain/messages/spread.ts";
-import type { Subject } from "../../testing/explain/messages/subject.ts";
-import { formatValue, MAX_WORD_LENGTH } from "../../testing/explain/phrases.ts";
+} from "../../testing/causes/messages/message.ts";
+import { isSentWhileServing } from "../../testing/causes/messages/serving.ts";
+import type { Route } from "../../testing/causes/messages/spread.ts";
+import type { Subject } from "../../testing/causes/messages/subject.ts";
+import { formatValue, MAX_WORD_LENGTH } from "../../testing/causes/phrases.ts";
 import type {
   Label,
   Mark,
   Role,
   StoredMark,
-} from "../../testing/explain/pointers.ts";
+} from "../../testing/causes/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
 import { type CopyLookup, createCopyLookup } from "./lost_copies.ts";

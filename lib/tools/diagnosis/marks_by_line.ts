@@ -5,8 +5,8 @@
  * messages (`alike`). Messages that looked similar may turn out to come from
  * different source lines.
  */
-import { isLost } from "../../testing/explain/messages/message.ts";
-import type { Mark } from "../../testing/explain/pointers.ts";
+import { isLost } from "../../testing/causes/messages/message.ts";
+import type { Mark } from "../../testing/causes/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { lookUpSenderStack, type Senders } from "./analysis/source_lines.ts";
 import type { Examination } from "./examine.ts";

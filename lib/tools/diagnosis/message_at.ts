@@ -2,8 +2,8 @@
  * Looks up a message that must exist, because its number came from the same
  * table.
  */
-import type { TracedMessage } from "../../testing/explain/messages/message.ts";
-import type { MessageTable } from "../../testing/explain/messages/table.ts";
+import type { TracedMessage } from "../../testing/causes/messages/message.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
 
 /**
  * Returns the message with the number `m`.

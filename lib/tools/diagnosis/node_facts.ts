@@ -5,9 +5,9 @@
  */
 import { isFromCheck } from "../../testing/checkers/check_name.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
-import { findMissingAddition } from "../../testing/explain/detectors/missing_value.ts";
-import type { MessageTable } from "../../testing/explain/messages/table.ts";
-import { formatType } from "../../testing/explain/phrases.ts";
+import { findMissingAddition } from "../../testing/causes/detectors/missing_value.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
+import { formatType } from "../../testing/causes/phrases.ts";
 import { type Case, isProven } from "./case.ts";
 import type { Note } from "./words/note.ts";
 

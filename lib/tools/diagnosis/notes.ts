@@ -4,14 +4,14 @@
  */
 import { isFromCheck } from "../../testing/checkers/check_name.ts";
 import { checkRegisters } from "../../testing/checkers/linearizability.ts";
-import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
-import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
+import { ALL_RULES } from "../../testing/causes/rules/programs.ts";
+import type { AnyCause } from "../../testing/causes/detectors/cause.ts";
 import {
   formatPreciseSeconds,
   formatSeconds,
   formatType,
   joinPhrases,
-} from "../../testing/explain/phrases.ts";
+} from "../../testing/causes/phrases.ts";
 import { canonical } from "../../util/canonical.ts";
 import { findKnownFix } from "../languages/runtimes.ts";
 import { runtimeAt } from "../process/stack_signals.ts";

@@ -3,9 +3,9 @@
  * That operation is the owner of the call.
  */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
-import type { Links } from "../../testing/explain/messages/links.ts";
-import type { TracedMessage } from "../../testing/explain/messages/message.ts";
-import { REACTION_MS } from "../../testing/explain/messages/timing.ts";
+import type { Links } from "../../testing/causes/messages/links.ts";
+import type { TracedMessage } from "../../testing/causes/messages/message.ts";
+import { REACTION_MS } from "../../testing/causes/messages/timing.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 
 /** Maps each call to the operation for which its node made it. */

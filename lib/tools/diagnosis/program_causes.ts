@@ -3,15 +3,15 @@
  * the simulator, a program can print a line that Maelstrom rejects, and such a
  * line limits what the other messages prove.
  */
-import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
-import { findCauses } from "../../testing/explain/causes/rules.ts";
-import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
-import { findLateInput } from "../../testing/explain/detectors/late_input.ts";
-import { findProgramFlood } from "../../testing/explain/detectors/storm.ts";
+import { ALL_RULES } from "../../testing/causes/rules/programs.ts";
+import { findCauses } from "../../testing/causes/rules/rules.ts";
+import type { AnyCause } from "../../testing/causes/detectors/cause.ts";
+import { findLateInput } from "../../testing/causes/detectors/late_input.ts";
+import { findProgramFlood } from "../../testing/causes/detectors/storm.ts";
 import {
   createSubject,
   type Subject,
-} from "../../testing/explain/messages/subject.ts";
+} from "../../testing/causes/messages/subject.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
 import type { Rejection } from "../runner/network.ts";
 import { parseLine } from "../runner/parse_line.ts";

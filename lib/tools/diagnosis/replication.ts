@@ -7,11 +7,11 @@ import {
   arrivedBeforeSending,
   isBetweenNodes,
   type TracedMessage,
-} from "../../testing/explain/messages/message.ts";
-import type { Subject } from "../../testing/explain/messages/subject.ts";
-import type { MessageTable } from "../../testing/explain/messages/table.ts";
-import { REACTION_MS } from "../../testing/explain/messages/timing.ts";
-import type { Mark } from "../../testing/explain/pointers.ts";
+} from "../../testing/causes/messages/message.ts";
+import type { Subject } from "../../testing/causes/messages/subject.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
+import { REACTION_MS } from "../../testing/causes/messages/timing.ts";
+import type { Mark } from "../../testing/causes/pointers.ts";
 import type { TestResult } from "../runner/result.ts";
 
 /** A run, and the copies of the write that its wrong reply contradicts. */

@@ -9,15 +9,15 @@
  */
 import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
-import { listExchange } from "../../testing/explain/causes/marks.ts";
-import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
-import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
+import { listExchange } from "../../testing/causes/rules/marks.ts";
+import { ALL_RULES } from "../../testing/causes/rules/programs.ts";
+import type { AnyCause } from "../../testing/causes/detectors/cause.ts";
 import {
   isClient,
   type TracedMessage,
-} from "../../testing/explain/messages/message.ts";
-import type { MessageTable } from "../../testing/explain/messages/table.ts";
-import type { Blame, Mark } from "../../testing/explain/pointers.ts";
+} from "../../testing/causes/messages/message.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
+import type { Blame, Mark } from "../../testing/causes/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { SentBy } from "./analysis/source_lines.ts";
 import { type Case, isFlood } from "./case.ts";

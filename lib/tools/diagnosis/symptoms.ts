@@ -4,8 +4,8 @@
  * whether the repeat has failed in the same way.
  */
 import type { FindingKind } from "../../testing/checkers/facts.ts";
-import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
-import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
+import { ALL_RULES } from "../../testing/causes/rules/programs.ts";
+import { STORM_PER_REQUEST } from "../../testing/causes/detectors/storm.ts";
 import { isNeverAnswered } from "../runner/resend.ts";
 import type { TestResult } from "../runner/result.ts";
 import { SAMPLES_CHECK } from "../runner/samples/workload_samples.ts";

@@ -2,13 +2,13 @@
  * Marks the calls that a node made while a client waited in vain for its reply.
  * A call is a node's request to a peer or a service.
  */
-import { mark } from "../../testing/explain/causes/marks.ts";
+import { mark } from "../../testing/causes/rules/marks.ts";
 import {
   explainMissingReply,
   findUnansweredRequest,
-} from "../../testing/explain/detectors/missing_reply.ts";
-import { createServingTest } from "../../testing/explain/messages/serving.ts";
-import type { Mark } from "../../testing/explain/pointers.ts";
+} from "../../testing/causes/detectors/missing_reply.ts";
+import { createServingTest } from "../../testing/causes/messages/serving.ts";
+import type { Mark } from "../../testing/causes/pointers.ts";
 import { type Case, isProven } from "./case.ts";
 
 /**

@@ -6,7 +6,7 @@
  * - A question is one tested condition, such as lost messages.
  * - A round is a fixed sequence of requests and faults that a run repeats.
  */
-import type { Cause } from "../../testing/explain/detectors/cause.ts";
+import type { Cause } from "../../testing/causes/detectors/cause.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
 import type { LeakyLibrary, Site, Source } from "../languages/runtime.ts";
 import type { Usage } from "../process/machine.ts";

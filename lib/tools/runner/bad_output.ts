@@ -3,7 +3,7 @@
  * them. `parse_line.ts` finds the problems that a line has on its own.
  */
 import type { Message } from "../../core/rpc/message.ts";
-import { isClient } from "../../testing/explain/messages/message.ts";
+import { isClient } from "../../testing/causes/messages/message.ts";
 import { TOO_DEEP_DESCRIPTION } from "../../util/json_depth.ts";
 import { WholeFloat } from "../../util/whole_float.ts";
 import { MAX_LINE } from "../process/output.ts";

@@ -8,7 +8,7 @@ import {
 } from "../../testing/checkers/kafka/listed_offsets.ts";
 import type { Offset } from "../../testing/checkers/kafka/operations.ts";
 import { transactionReads } from "../../testing/checkers/transaction_reads.ts";
-import { isBetweenNodes } from "../../testing/explain/messages/message.ts";
+import { isBetweenNodes } from "../../testing/causes/messages/message.ts";
 import { type Disruption, findDisruptions } from "./disruptions.ts";
 import type { TestResult } from "./result.ts";
 

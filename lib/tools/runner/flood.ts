@@ -4,10 +4,10 @@
  * signs of a loop. A link is a pair of sender and receiver, and internal
  * messages are those between nodes or with services.
  */
-import { findErrorLoop } from "../../testing/explain/detectors/error_loop.ts";
-import { findForwardingLoop } from "../../testing/explain/detectors/forwarding_loop.ts";
-import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
-import { isReplyLike } from "../../testing/explain/messages/linker.ts";
+import { findErrorLoop } from "../../testing/causes/detectors/error_loop.ts";
+import { findForwardingLoop } from "../../testing/causes/detectors/forwarding_loop.ts";
+import { STORM_PER_REQUEST } from "../../testing/causes/detectors/storm.ts";
+import { isReplyLike } from "../../testing/causes/messages/linker.ts";
 import {
   isBetweenNodes,
   isClient,
@@ -15,9 +15,9 @@ import {
   linkOf,
   type TracedMessage,
   typeLabelOf,
-} from "../../testing/explain/messages/message.ts";
-import { toExactContentKey } from "../../testing/explain/messages/relevance.ts";
-import { MessageTable } from "../../testing/explain/messages/table.ts";
+} from "../../testing/causes/messages/message.ts";
+import { toExactContentKey } from "../../testing/causes/messages/relevance.ts";
+import { MessageTable } from "../../testing/causes/messages/table.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
 import type { SentMessage } from "./network.ts";

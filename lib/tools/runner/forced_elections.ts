@@ -6,7 +6,7 @@ import type {
   ElectionPlan,
   RequestStep,
 } from "../../testing/elections/plan.ts";
-import { typeLabelOf } from "../../testing/explain/messages/message.ts";
+import { typeLabelOf } from "../../testing/causes/messages/message.ts";
 import type { WriteOnceOperations } from "../../testing/maelstrom/test_workload.ts";
 import type { Fault } from "../../testing/trace/fault.ts";
 import type { Scheduler } from "../../util/scheduler.ts";

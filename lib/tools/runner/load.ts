@@ -10,7 +10,7 @@ import {
   requestTypeOf,
 } from "../../testing/checkers/history.ts";
 import { PATIENT_CLIENT_MS } from "../../testing/elections/plan.ts";
-import { clientOf } from "../../testing/explain/messages/message.ts";
+import { clientOf } from "../../testing/causes/messages/message.ts";
 import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
 import { Client, type ClientWorld } from "../../testing/sim/cluster/client.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";

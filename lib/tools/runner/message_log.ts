@@ -1,5 +1,5 @@
 /** The messages of a test, as far as they fit into memory. */
-import { isInternal } from "../../testing/explain/messages/message.ts";
+import { isInternal } from "../../testing/causes/messages/message.ts";
 import type { SentMessage } from "./network.ts";
 
 /**

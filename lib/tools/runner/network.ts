@@ -3,7 +3,7 @@
  * Maelstrom accepts.
  */
 import type { Facts } from "../../testing/checkers/facts.ts";
-import { isClient } from "../../testing/explain/messages/message.ts";
+import { isClient } from "../../testing/causes/messages/message.ts";
 import {
   drawLatencyUs,
   type Latency,

@@ -2,7 +2,7 @@
  * The nodes of a test as processes: their starts, signals, crashes and logs.
  */
 import { join } from "node:path";
-import { isClient } from "../../testing/explain/messages/message.ts";
+import { isClient } from "../../testing/causes/messages/message.ts";
 import { IN_REAL_TIME } from "../process/guest.ts";
 import type {
   ClockFault,

@@ -5,7 +5,7 @@ import type { Body } from "../../core/rpc/message.ts";
 import {
   isInternal,
   typeLabelOf,
-} from "../../testing/explain/messages/message.ts";
+} from "../../testing/causes/messages/message.ts";
 import { maelstromServices } from "../../testing/maelstrom/services.ts";
 import { deferred } from "../../util/deferred.ts";
 import { onAbort } from "../../util/on_abort.ts";

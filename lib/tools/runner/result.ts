@@ -8,8 +8,8 @@ import type { Leadership } from "../../testing/elections/leader_watch.ts";
 import type {
   ModuleCause,
   RaftCause,
-} from "../../testing/explain/detectors/cause.ts";
-import type { RetryLoop } from "../../testing/explain/messages/retry_loop.ts";
+} from "../../testing/causes/detectors/cause.ts";
+import type { RetryLoop } from "../../testing/causes/messages/retry_loop.ts";
 import type { TraceEvent } from "../../testing/trace/event.ts";
 import type { Lag } from "./lag.ts";
 import type { LoggedError, ThreadError } from "./log_errors.ts";

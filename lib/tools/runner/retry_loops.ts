@@ -13,7 +13,7 @@ import {
   type RetryLoop,
   type RetryPatterns,
   toRetryPatterns,
-} from "../../testing/explain/messages/retry_loop.ts";
+} from "../../testing/causes/messages/retry_loop.ts";
 import type { SendBody } from "../../core/node/node.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import type { Message } from "../../core/rpc/message.ts";

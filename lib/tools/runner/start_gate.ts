@@ -1,5 +1,5 @@
 /** Holds back the input of a node that is starting. */
-import { isClient } from "../../testing/explain/messages/message.ts";
+import { isClient } from "../../testing/causes/messages/message.ts";
 
 /**
  * Lets clients' messages, such as `init`, pass at once, but holds back all

@@ -1,7 +1,7 @@
 /** A test's messages and faults in the format of a simulation's trace. */
-import type { RunFacts } from "../../testing/explain/messages/links.ts";
-import { typeLabelOf } from "../../testing/explain/messages/message.ts";
-import { MessageTable } from "../../testing/explain/messages/table.ts";
+import type { RunFacts } from "../../testing/causes/messages/links.ts";
+import { typeLabelOf } from "../../testing/causes/messages/message.ts";
+import { MessageTable } from "../../testing/causes/messages/table.ts";
 import type { TracedBody, TraceEvent } from "../../testing/trace/event.ts";
 import type { Fault } from "../../testing/trace/fault.ts";
 import {

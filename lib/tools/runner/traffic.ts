@@ -5,8 +5,8 @@
 import type { SendBody } from "../../core/node/node.ts";
 import type { Message } from "../../core/rpc/message.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
-import { isClient } from "../../testing/explain/messages/message.ts";
-import type { RetryLoop } from "../../testing/explain/messages/retry_loop.ts";
+import { isClient } from "../../testing/causes/messages/message.ts";
+import type { RetryLoop } from "../../testing/causes/messages/retry_loop.ts";
 import { maelstromServices } from "../../testing/maelstrom/services.ts";
 import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
 import { isGyreOnlyWorkload } from "../../testing/maelstrom/workloads.ts";

@@ -7,7 +7,7 @@ import type { FindingKind } from "../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { findNodeError } from "../diagnosis/analysis/node_error.ts";
 import { listProblems } from "../diagnosis/analysis/problems.ts";
-import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
+import { ALL_RULES } from "../../testing/causes/rules/programs.ts";
 import { findDisruptions } from "../runner/disruptions.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";

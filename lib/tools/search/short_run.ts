@@ -1,7 +1,7 @@
 /** Describes and compares the short runs that `gyre sim` plays. */
 import { toFailureKey } from "../diagnosis/analysis/problems.ts";
-import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
-import { MAX_QUOTED_LINE_LENGTH } from "../../testing/explain/phrases.ts";
+import { STORM_PER_REQUEST } from "../../testing/causes/detectors/storm.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../testing/causes/phrases.ts";
 import { problemWords } from "../diagnosis/words/problem_words.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { SentMessage } from "../runner/network.ts";

@@ -5,7 +5,7 @@
  * A dispatcher passes incoming messages on to their handlers. A part is a
  * function, or a dispatcher's branch for one type of message.
  */
-import type { MessageTable } from "../../testing/explain/messages/table.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { keyOf } from "./place_key.ts";

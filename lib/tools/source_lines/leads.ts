@@ -7,20 +7,20 @@ import { findWriteName } from "../../testing/checkers/data_kind.ts";
 import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { SNAPSHOTS_CHECK } from "../../testing/checkers/snapshots/check_snapshots.ts";
-import { findUnansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
+import { findUnansweredRequest } from "../../testing/causes/detectors/missing_reply.ts";
 import {
   isBetweenNodes,
   isClient,
   type TracedMessage,
-} from "../../testing/explain/messages/message.ts";
+} from "../../testing/causes/messages/message.ts";
 import {
   contains,
   dataOf,
   isCollection,
-} from "../../testing/explain/messages/relevance.ts";
-import { lookUpOperations } from "../../testing/explain/messages/subject.ts";
-import { isSentWhileServing } from "../../testing/explain/messages/serving.ts";
-import type { Mark, Role } from "../../testing/explain/pointers.ts";
+} from "../../testing/causes/messages/relevance.ts";
+import { lookUpOperations } from "../../testing/causes/messages/subject.ts";
+import { isSentWhileServing } from "../../testing/causes/messages/serving.ts";
+import type { Mark, Role } from "../../testing/causes/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 import { isReplicatedConflict } from "../diagnosis/replication.ts";

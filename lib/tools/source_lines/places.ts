@@ -3,8 +3,8 @@
  * with observers. These are the lines that sent the failure's messages, the
  * lines at which nodes are stuck, and the functions to quote.
  */
-import { findUnansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
-import { typeLabelOf } from "../../testing/explain/messages/message.ts";
+import { findUnansweredRequest } from "../../testing/causes/detectors/missing_reply.ts";
+import { typeLabelOf } from "../../testing/causes/messages/message.ts";
 import type {
   FrequentLine,
   Senders,

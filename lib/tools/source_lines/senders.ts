@@ -6,8 +6,8 @@
 import {
   isInternal,
   typeLabelOf,
-} from "../../testing/explain/messages/message.ts";
-import type { MessageTable } from "../../testing/explain/messages/table.ts";
+} from "../../testing/causes/messages/message.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { memoized } from "../../util/memoized.ts";

@@ -1,6 +1,6 @@
 /** Finds the source lines at which the nodes of a failed run are stuck. */
-import { isClient } from "../../testing/explain/messages/message.ts";
-import type { Mark } from "../../testing/explain/pointers.ts";
+import { isClient } from "../../testing/causes/messages/message.ts";
+import type { Mark } from "../../testing/causes/pointers.ts";
 import type {
   SourceLines,
   StuckAt,

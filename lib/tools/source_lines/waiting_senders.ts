@@ -8,8 +8,8 @@ import {
   isLost,
   type TracedMessage,
   typeLabelOf,
-} from "../../testing/explain/messages/message.ts";
-import type { MessageTable } from "../../testing/explain/messages/table.ts";
+} from "../../testing/causes/messages/message.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { StuckAt } from "../diagnosis/analysis/source_lines.ts";
 import type { Failed } from "../diagnosis/examine.ts";

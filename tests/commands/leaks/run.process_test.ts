@@ -5,7 +5,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { LEAKS } from "../../../lib/commands/leaks/flags.ts";
 import { prepareExperiment } from "../../../lib/commands/leaks/prepare.ts";
 import { runExperiment } from "../../../lib/commands/leaks/run.ts";
-import type { RunContext } from "../../../lib/commands/shared/challenges/command.ts";
+import type { RunContext } from "../../../lib/commands/challenges/command.ts";
 import type { findLeaks } from "../../../lib/tools/leaks/find_leaks.ts";
 import { noCounts } from "../../../lib/tools/leaks/sample.ts";
 import type { Leak, Verdict } from "../../../lib/tools/leaks/verdict.ts";

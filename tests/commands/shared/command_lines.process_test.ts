@@ -2,9 +2,9 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { assertEquals } from "@std/assert";
-import { runCommandIn } from "../../../lib/commands/shared/dispatcher.ts";
-import { withNodeAsBin } from "../../../lib/commands/shared/challenges/node_flag.ts";
-import { TEST } from "../../../lib/commands/shared/test_options/flags.ts";
+import { runCommandIn } from "../../../lib/commands/dispatcher.ts";
+import { withNodeAsBin } from "../../../lib/commands/challenges/node_flag.ts";
+import { TEST } from "../../../lib/commands/test_options/flags.ts";
 import { parseWithoutHelp } from "../../../lib/util/command_line.ts";
 import { folderWith, posixTest } from "../../support/languages/fakes.ts";
 import { checkTable } from "../../support/commands/check_table.ts";

@@ -1,7 +1,7 @@
 /** The settings that `gyre sim` gives to nodes in the simulator. */
 import { join } from "node:path";
 import { assertEquals } from "@std/assert";
-import { singleRequest } from "../../../lib/commands/shared/challenges/arguments.ts";
+import { singleRequest } from "../../../lib/commands/challenges/arguments.ts";
 import { SIM } from "../../../lib/commands/sim/flags.ts";
 import { readNodeSearch } from "../../../lib/commands/sim/node_options.ts";
 import { parseWithoutHelp } from "../../../lib/util/command_line.ts";

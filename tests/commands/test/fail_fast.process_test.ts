@@ -1,8 +1,8 @@
 /** The command lines that stop early. */
 import { assert, assertEquals } from "@std/assert";
-import { singleRequest } from "../../../lib/commands/shared/challenges/arguments.ts";
+import { singleRequest } from "../../../lib/commands/challenges/arguments.ts";
 import { TEST_COMMAND } from "../../../lib/commands/test/main.ts";
-import { TEST } from "../../../lib/commands/shared/test_options/flags.ts";
+import { TEST } from "../../../lib/commands/test_options/flags.ts";
 import { parseFlags } from "../../../lib/util/command_line.ts";
 import { test } from "../../support/permissions.ts";
 

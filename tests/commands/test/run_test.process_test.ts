@@ -2,12 +2,12 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import type { RunContext } from "../../../lib/commands/shared/challenges/command.ts";
+import type { RunContext } from "../../../lib/commands/challenges/command.ts";
 import {
   eventsIn,
   type Round,
 } from "../../../lib/commands/shared/round/round.ts";
-import { TEST } from "../../../lib/commands/shared/test_options/flags.ts";
+import { TEST } from "../../../lib/commands/test_options/flags.ts";
 import { TEST_COMMAND } from "../../../lib/commands/test/main.ts";
 import { prepareTest } from "../../../lib/commands/test/prepare.ts";
 import type { GradedTest } from "../../../lib/commands/test/run.ts";

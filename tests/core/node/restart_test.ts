@@ -1,6 +1,6 @@
 /** A reply to a node's earlier process settles no RPC of the present one. */
 import { assert, assertEquals } from "@std/assert";
-import { SUBCOMMANDS } from "../../../lib/commands/shared/nodes.ts";
+import { SUBCOMMANDS } from "../../../lib/commands/nodes.ts";
 import { readCommandLine } from "../../../lib/core/stdio/program.ts";
 import { type AnyNode, Node } from "../../../lib/mod.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";

@@ -2,7 +2,7 @@
 import { deepEqual, equal, throws } from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readTestCommand } from "../../../lib/commands/shared/test_options/options.ts";
+import { readTestCommand } from "../../../lib/commands/test_options/options.ts";
 import { runSamples } from "../../../lib/commands/test/samples/command.ts";
 import { readSamples } from "../../../lib/commands/test/samples/files.ts";
 import { detectExerciseRole } from "../../../lib/tools/runner/exercise_role.ts";

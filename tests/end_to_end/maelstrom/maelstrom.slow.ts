@@ -1,6 +1,6 @@
 /** `deno task maelstrom` as a process, with a fake Maelstrom. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { SUBCOMMANDS } from "../../../lib/commands/shared/nodes.ts";
+import { SUBCOMMANDS } from "../../../lib/commands/nodes.ts";
 import { answers, recoveriesMs, silencesMs } from "./history.ts";
 import { figures, RUNS } from "./runs.ts";
 import { BY_NAME } from "../../fixtures/verdicts/variants.ts";

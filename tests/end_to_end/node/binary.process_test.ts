@@ -1,7 +1,7 @@
 /** End-to-end tests that run the node as a process. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import config from "../../../deno.json" with { type: "json" };
-import { SUBCOMMANDS } from "../../../lib/commands/shared/nodes.ts";
+import { SUBCOMMANDS } from "../../../lib/commands/nodes.ts";
 import { show } from "../../../lib/core/rpc/message.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 import {

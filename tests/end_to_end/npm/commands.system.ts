@@ -7,7 +7,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { COMMANDS } from "../../../lib/commands/shared/commands.ts";
+import { COMMANDS } from "../../../lib/commands/commands.ts";
 import { seed } from "../../support/form.ts";
 import { type Outcome, outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";

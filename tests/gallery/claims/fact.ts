@@ -1,5 +1,5 @@
 /** The form of the table's entries: a fact, and the sentences that state it. */
-import type { StoredMark } from "../../../lib/testing/explain/pointers.ts";
+import type { StoredMark } from "../../../lib/testing/causes/pointers.ts";
 import type { SourceMark } from "../../../lib/tools/diagnosis/story/story.ts";
 import type { Message, Run } from "./run.ts";
 

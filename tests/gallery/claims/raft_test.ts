@@ -1,9 +1,9 @@
 /** Checks the claims about broken rules of Raft in scripted runs, and in random runs of a model. */
 import { assertEquals } from "@std/assert";
-import { ALL_RULES } from "../../../lib/testing/explain/causes/programs.ts";
-import { findBrokenRule } from "../../../lib/testing/explain/detectors/raft/find_broken_rule.ts";
-import { createSubject } from "../../../lib/testing/explain/messages/subject.ts";
-import type { MessageTable } from "../../../lib/testing/explain/messages/table.ts";
+import { ALL_RULES } from "../../../lib/testing/causes/rules/programs.ts";
+import { findBrokenRule } from "../../../lib/testing/causes/detectors/raft/find_broken_rule.ts";
+import { createSubject } from "../../../lib/testing/causes/messages/subject.ts";
+import type { MessageTable } from "../../../lib/testing/causes/messages/table.ts";
 import { causeNotes } from "../../../lib/tools/diagnosis/notes.ts";
 import type { StoredEvent } from "../../../lib/tools/report/store/messages_file.ts";
 import { byForm } from "../../support/form.ts";

@@ -1,7 +1,7 @@
 /** Reads the record against which claims are checked: messages, logs and source files. */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { StoredMark } from "../../../lib/testing/explain/pointers.ts";
+import type { StoredMark } from "../../../lib/testing/causes/pointers.ts";
 import type { Story } from "../../../lib/tools/diagnosis/story/story.ts";
 import type { Note } from "../../../lib/tools/diagnosis/words/note.ts";
 import type {

@@ -9,8 +9,8 @@ const SLOW = `${AS_TYPED} deno ${tests("**/*.slow")}`;
 /** For each change, the `.process_test.ts` file of the same name covers the rules of these slow tests. */
 const ONLY_IN_FULL = [
   "commands/no_stack",
-  "commands/shared/saved/saved",
-  "commands/shared/table/unsolved",
+  "commands/saved/saved",
+  "commands/table/unsolved",
   "commands/sim/sim",
   "commands/test/fail_fast",
   "end_to_end/exercise/samples",

@@ -22,7 +22,7 @@ export const EACH_LANGUAGE: Checks = {
     does:
       "programs in many languages, mostly in virtual time; needs their compilers",
     full: tests(
-      "commands/shared/table/tables.system",
+      "commands/table/tables.system",
       "tools/languages/*.system",
       "tools/languages/go/*.system",
       "tools/leaks/*.system",

@@ -2,7 +2,7 @@
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { resolve } from "node:path";
 import { UsageError } from "../../../lib/util/command_line.ts";
-import { SUBCOMMANDS } from "../../../lib/commands/shared/nodes.ts";
+import { SUBCOMMANDS } from "../../../lib/commands/nodes.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 import { outcome } from "../../support/outcome.ts";
 import {

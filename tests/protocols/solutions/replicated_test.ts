@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { SUBCOMMANDS } from "../../../lib/commands/shared/nodes.ts";
+import { SUBCOMMANDS } from "../../../lib/commands/nodes.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 
 const TIMEOUTS = {

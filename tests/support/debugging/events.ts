@@ -1,5 +1,5 @@
 /** The events of stored runs, in memory. */
-import type { Blame } from "../../../lib/testing/explain/pointers.ts";
+import type { Blame } from "../../../lib/testing/causes/pointers.ts";
 import {
   createScript,
   type NodeScript,

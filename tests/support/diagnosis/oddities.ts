@@ -1,13 +1,13 @@
 /** Adds events to a run that have no effect on any reply, and checks that its causes stay the same. */
 import { findCheckedKind } from "../../../lib/testing/checkers/checked_kind.ts";
 import { assertEquals } from "@std/assert";
-import { ALL_RULES } from "../../../lib/testing/explain/causes/programs.ts";
-import { findCauses } from "../../../lib/testing/explain/causes/rules.ts";
-import type { AnyCause } from "../../../lib/testing/explain/detectors/cause.ts";
-import type { ExplainedRun } from "../../../lib/testing/explain/explain.ts";
-import { isClient } from "../../../lib/testing/explain/messages/message.ts";
-import { createSubject } from "../../../lib/testing/explain/messages/subject.ts";
-import { MessageTable } from "../../../lib/testing/explain/messages/table.ts";
+import { ALL_RULES } from "../../../lib/testing/causes/rules/programs.ts";
+import { findCauses } from "../../../lib/testing/causes/rules/rules.ts";
+import type { AnyCause } from "../../../lib/testing/causes/detectors/cause.ts";
+import type { ExplainedRun } from "../../../lib/testing/causes/explain.ts";
+import { isClient } from "../../../lib/testing/causes/messages/message.ts";
+import { createSubject } from "../../../lib/testing/causes/messages/subject.ts";
+import { MessageTable } from "../../../lib/testing/causes/messages/table.ts";
 import type {
   TracedBody,
   TraceEvent,

@@ -1,8 +1,8 @@
 /** Results of tests that are written by hand. */
 import type { Finding } from "../../../lib/testing/checkers/history.ts";
-import { isInternal } from "../../../lib/testing/explain/messages/message.ts";
-import type { MessageTable } from "../../../lib/testing/explain/messages/table.ts";
-import type { Mark } from "../../../lib/testing/explain/pointers.ts";
+import { isInternal } from "../../../lib/testing/causes/messages/message.ts";
+import type { MessageTable } from "../../../lib/testing/causes/messages/table.ts";
+import type { Mark } from "../../../lib/testing/causes/pointers.ts";
 import { messageAt } from "../../../lib/tools/diagnosis/message_at.ts";
 import type { CausedFault } from "../../../lib/tools/runner/nemesis.ts";
 import type {

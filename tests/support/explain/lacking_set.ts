@@ -1,6 +1,6 @@
 /** Runs in which a set lacks the value 70. */
 import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
-import type { Subject } from "../../../lib/testing/explain/messages/subject.ts";
+import type { Subject } from "../../../lib/testing/causes/messages/subject.ts";
 import type { SendEvent } from "../../../lib/testing/trace/known_event.ts";
 import { type Delivery, LOST, Run, type Script } from "./scripted_run.ts";
 

@@ -1,5 +1,5 @@
 /** A small Raft on a network that loses, delays and duplicates messages. */
-import { MessageTable } from "../../../lib/testing/explain/messages/table.ts";
+import { MessageTable } from "../../../lib/testing/causes/messages/table.ts";
 import type { TracedBody } from "../../../lib/testing/trace/event.ts";
 import { Random } from "../../../lib/util/random.ts";
 import type { Fields, Spelling } from "./raft_spellings.ts";

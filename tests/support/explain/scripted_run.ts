@@ -3,17 +3,17 @@ import { scriptedKind } from "./scripted_kind.ts";
 import { assert } from "@std/assert";
 import type { DataKind } from "../../../lib/testing/checkers/data_kind.ts";
 import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
-import { ALL_RULES } from "../../../lib/testing/explain/causes/programs.ts";
-import type { RuleBlame } from "../../../lib/testing/explain/causes/rule.ts";
-import type { AnyCause } from "../../../lib/testing/explain/detectors/cause.ts";
-import type { RunFacts } from "../../../lib/testing/explain/messages/links.ts";
-import type { TracedMessage } from "../../../lib/testing/explain/messages/message.ts";
+import { ALL_RULES } from "../../../lib/testing/causes/rules/programs.ts";
+import type { RuleBlame } from "../../../lib/testing/causes/rules/rule.ts";
+import type { AnyCause } from "../../../lib/testing/causes/detectors/cause.ts";
+import type { RunFacts } from "../../../lib/testing/causes/messages/links.ts";
+import type { TracedMessage } from "../../../lib/testing/causes/messages/message.ts";
 import {
   createSubject,
   type Subject,
-} from "../../../lib/testing/explain/messages/subject.ts";
-import { MessageTable } from "../../../lib/testing/explain/messages/table.ts";
-import { joinPhrases } from "../../../lib/testing/explain/phrases.ts";
+} from "../../../lib/testing/causes/messages/subject.ts";
+import { MessageTable } from "../../../lib/testing/causes/messages/table.ts";
+import { joinPhrases } from "../../../lib/testing/causes/phrases.ts";
 import type { TraceEvent } from "../../../lib/testing/trace/event.ts";
 import type { SendEvent } from "../../../lib/testing/trace/known_event.ts";
 import type { Step } from "../checkers/history.ts";

@@ -1,4 +1,4 @@
-import type { Subject } from "../../../lib/testing/explain/messages/subject.ts";
+import type { Subject } from "../../../lib/testing/causes/messages/subject.ts";
 import type { SendEvent } from "../../../lib/testing/trace/known_event.ts";
 import { Run } from "./scripted_run.ts";
 

@@ -2,7 +2,7 @@
 import {
   NO_WORDS,
   readTestCommand,
-} from "../../../lib/commands/shared/test_options/options.ts";
+} from "../../../lib/commands/test_options/options.ts";
 import { THRESHOLDS } from "../../../lib/tools/leaks/by_line/thresholds.ts";
 import { findLeaks } from "../../../lib/tools/leaks/find_leaks.ts";
 import type { LeakOptions } from "../../../lib/tools/leaks/sample.ts";

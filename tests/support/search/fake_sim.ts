@@ -2,11 +2,11 @@
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { assert } from "@std/assert";
-import { singleRequest } from "../../../lib/commands/shared/challenges/arguments.ts";
-import { EXIT_CODES } from "../../../lib/commands/shared/challenges/command.ts";
+import { singleRequest } from "../../../lib/commands/challenges/arguments.ts";
+import { EXIT_CODES } from "../../../lib/commands/challenges/command.ts";
 import { SIM } from "../../../lib/commands/sim/flags.ts";
-import { changeFlags } from "../../../lib/commands/shared/suggestions/same_command.ts";
-import { shellCommand } from "../../../lib/commands/shared/suggestions/typed_command.ts";
+import { changeFlags } from "../../../lib/commands/suggestions/same_command.ts";
+import { shellCommand } from "../../../lib/commands/suggestions/typed_command.ts";
 import { readProgramSearch } from "../../../lib/commands/sim/program_options.ts";
 import type { Capacity } from "../../../lib/tools/process/capacity.ts";
 import type { Lack } from "../../../lib/tools/process/native/open.ts";

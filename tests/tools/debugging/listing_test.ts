@@ -1,6 +1,6 @@
 /** The events that `gyre show` selects, and their lines. */
 import { assertEquals } from "@std/assert";
-import type { Conditions } from "../../../lib/testing/explain/pointers.ts";
+import type { Conditions } from "../../../lib/testing/causes/pointers.ts";
 import { Filter } from "../../../lib/tools/debugging/filter.ts";
 import { Listing } from "../../../lib/tools/debugging/listing.ts";
 import type { StoredEvent } from "../../../lib/tools/report/store/messages_file.ts";

@@ -1,6 +1,6 @@
 /** The time range that keeps a suggested `gyre show` short. */
 import { assertEquals } from "@std/assert";
-import type { Conditions } from "../../../lib/testing/explain/pointers.ts";
+import type { Conditions } from "../../../lib/testing/causes/pointers.ts";
 import { nextStepsOf } from "../../../lib/tools/debugging/next_steps.ts";
 import { testCommand } from "../../support/test_command.ts";
 import { upTo } from "../../support/explain/scripted_run.ts";

@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import type { Blame } from "../../../lib/testing/explain/pointers.ts";
+import type { Blame } from "../../../lib/testing/causes/pointers.ts";
 import { readScript } from "../../../lib/tools/debugging/node_script.ts";
 import { Replay } from "../../../lib/tools/debugging/replay.ts";
 import { ReplayView } from "../../../lib/tools/debugging/replay_view.ts";

@@ -1,7 +1,7 @@
 /** The lines and the conclusion of a replay, without a process. */
 import { match } from "node:assert";
 import { assert, assertEquals } from "@std/assert";
-import type { Blame } from "../../../lib/testing/explain/pointers.ts";
+import type { Blame } from "../../../lib/testing/causes/pointers.ts";
 import type {
   NodeScript,
   TimedMessage,

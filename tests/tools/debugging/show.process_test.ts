@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers";
 import { normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 import { readArguments } from "../../support/test_command.ts";
-import type { Conditions } from "../../../lib/testing/explain/pointers.ts";
+import type { Conditions } from "../../../lib/testing/causes/pointers.ts";
 import { Filter } from "../../../lib/tools/debugging/filter.ts";
 import { Listing } from "../../../lib/tools/debugging/listing.ts";
 import { eachEvent } from "../../../lib/tools/debugging/read_messages.ts";

@@ -1,6 +1,6 @@
 /** The labels of marked messages, and the messages around an error. */
 import { assertEquals } from "@std/assert";
-import type { Mark } from "../../../lib/testing/explain/pointers.ts";
+import type { Mark } from "../../../lib/testing/causes/pointers.ts";
 import { splitMarksByLine } from "../../../lib/tools/diagnosis/marks_by_line.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import {

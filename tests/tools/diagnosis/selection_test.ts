@@ -1,6 +1,6 @@
 /** The messages that are chosen to show a failure. */
 import { assertEquals } from "@std/assert";
-import type { Mark } from "../../../lib/testing/explain/pointers.ts";
+import type { Mark } from "../../../lib/testing/causes/pointers.ts";
 import { slowestMarks } from "../../../lib/tools/diagnosis/marks.ts";
 import { splitMarksByLine } from "../../../lib/tools/diagnosis/marks_by_line.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";

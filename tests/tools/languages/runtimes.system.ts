@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { staleBuildOf } from "../../../lib/commands/shared/program.ts";
+import { staleBuildOf } from "../../../lib/commands/program/program.ts";
 import { LogErrors } from "../../../lib/tools/runner/log_errors.ts";
 import { ThreadEvidence } from "../../../lib/tools/runner/threads/evidence.ts";
 import { go } from "../../../lib/tools/languages/go/go.ts";

@@ -5,7 +5,7 @@ import { assertEquals } from "@std/assert";
 import {
   NO_WORDS,
   readTestCommand,
-} from "../../../lib/commands/shared/test_options/options.ts";
+} from "../../../lib/commands/test_options/options.ts";
 import {
   type EndedExperiment,
   leaksPage,

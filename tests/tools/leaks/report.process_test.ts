@@ -5,7 +5,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import {
   NO_WORDS,
   readTestCommand,
-} from "../../../lib/commands/shared/test_options/options.ts";
+} from "../../../lib/commands/test_options/options.ts";
 import { saveLeaks } from "../../../lib/tools/leaks/report.ts";
 import type { LeakResult } from "../../../lib/tools/leaks/verdict.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";

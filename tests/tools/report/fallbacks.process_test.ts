@@ -5,7 +5,7 @@ import process from "node:process";
 import { gunzipSync } from "node:zlib";
 import { Buffer } from "node:buffer";
 import { assertEquals, assertThrows } from "@std/assert";
-import { nextStepLines } from "../../../lib/commands/shared/suggestions/next_steps.ts";
+import { nextStepLines } from "../../../lib/commands/suggestions/next_steps.ts";
 import {
   coloured,
   formatted,

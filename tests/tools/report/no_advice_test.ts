@@ -1,6 +1,6 @@
 /** The opposite of the tests of advice: a node that follows a fix, and goes wrong for another reason, doesn't get it. */
 import { assert, assertStringIncludes } from "@std/assert";
-import type { Remedy } from "../../../lib/testing/explain/detectors/cause.ts";
+import type { Remedy } from "../../../lib/testing/causes/detectors/cause.ts";
 import type { KINDS_OF_RAFT } from "../../gallery/claims/coverage.ts";
 import type { FakeProgram, Fields } from "../../support/runner/fake_machine.ts";
 import { testProgram } from "../../support/runner/test_program.ts";
@@ -79,7 +79,7 @@ const offByOne = (program: FakeProgram) =>
 const COUNTER = "4 --latency 10 --time-limit 0.5";
 const SHORT = "3b --time-limit 1";
 
-/** `explain/detectors/raft/soundness_test.ts` checks that no other mistake gets these. */
+/** `causes/detectors/raft/soundness_test.ts` checks that no other mistake gets these. */
 type RaftRemedy = typeof KINDS_OF_RAFT[number];
 
 const OPPOSITES: Record<

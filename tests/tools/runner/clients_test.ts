@@ -1,6 +1,6 @@
 /** The effects of error replies and timeouts, and the hints on Maelstrom's own weaknesses. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { clientOf } from "../../../lib/testing/explain/messages/message.ts";
+import { clientOf } from "../../../lib/testing/causes/messages/message.ts";
 import { toTraceLines } from "../../../lib/tools/runner/trace.ts";
 import { everyNth } from "../../support/form.ts";
 import type { FakeProgram, Fields } from "../../support/runner/fake_machine.ts";

@@ -6,7 +6,7 @@ import {
   findKnownFlood,
   isHeavy,
 } from "../../../lib/tools/runner/flood.ts";
-import { STORM_PER_REQUEST } from "../../../lib/testing/explain/detectors/storm.ts";
+import { STORM_PER_REQUEST } from "../../../lib/testing/causes/detectors/storm.ts";
 import type { SentMessage } from "../../../lib/tools/runner/network.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 

@@ -4,7 +4,7 @@ import { match } from "node:assert/strict";
 import {
   type RetryLoop,
   toRetryPatterns,
-} from "../../../lib/testing/explain/messages/retry_loop.ts";
+} from "../../../lib/testing/causes/messages/retry_loop.ts";
 import {
   beganDuring,
   RetryLoops,

@@ -1,7 +1,7 @@
 /** The choice of seeds, and of the run to show. */
 import { assertEquals, assertRejects } from "@std/assert";
 import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
-import { findBrokenRule } from "../../../lib/testing/explain/detectors/raft/find_broken_rule.ts";
+import { findBrokenRule } from "../../../lib/testing/causes/detectors/raft/find_broken_rule.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import type { Engine } from "../../../lib/tools/search/engine.ts";
 import { rangesText } from "../../../lib/tools/search/ranges_text.ts";

@@ -1,6 +1,6 @@
 /** Prints the failures in a watch's table that the user has probably just caused, without waiting for the other rows. */
-import { formatRowSection } from "../table/details.ts";
-import { type EndedRow, hasEnded, type Row } from "../table/row.ts";
+import { formatRowSection } from "../../table/details.ts";
+import { type EndedRow, hasEnded, type Row } from "../../table/row.ts";
 import type { Round } from "./round.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** Orders the rows of a watch's table, so that the challenge on which the user is working comes first. */
 import { resolve, sep } from "node:path";
-import type { Row } from "../table/row.ts";
+import type { Row } from "../../table/row.ts";
 import type { Round } from "./round.ts";
 
 type Past = Pick<Round, "changed" | "failed" | "passed">;

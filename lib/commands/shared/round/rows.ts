@@ -1,6 +1,6 @@
 /** Runs the short searches for the rows of a watch's table, and reports the rows' results to the watch. */
-import type { Searched, Task } from "../challenges/command.ts";
-import { endingOfTest, type Row } from "../table/row.ts";
+import type { Searched, Task } from "../../challenges/command.ts";
+import { endingOfTest, type Row } from "../../table/row.ts";
 import { record, recordResult, type Round } from "./round.ts";
 
 /**

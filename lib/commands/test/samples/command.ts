@@ -13,10 +13,10 @@ import {
 } from "../../../tools/runner/samples/check.ts";
 import { pipeSample } from "../../../tools/runner/samples/pipe.ts";
 import { UsageError } from "../../../util/command_line.ts";
-import type { Request, RunContext } from "../../shared/challenges/command.ts";
+import type { Request, RunContext } from "../../challenges/command.ts";
 import { computer } from "../../shared/computer.ts";
-import type { TEST } from "../../shared/test_options/flags.ts";
-import { randomSeed } from "../../shared/test_options/options.ts";
+import type { TEST } from "../../test_options/flags.ts";
+import { randomSeed } from "../../test_options/options.ts";
 import { fallBackToRealTime, type GradedTest } from "../run.ts";
 import { readSamples } from "./files.ts";
 import type { SampleSet } from "./sample.ts";

@@ -20,7 +20,7 @@ import {
 import { crashText } from "../../../tools/runner/samples/words.ts";
 import { indentedTable } from "../../../util/columns.ts";
 import { plural } from "../../../util/plural.ts";
-import { describeRepeat } from "../../shared/suggestions/same_command.ts";
+import { describeRepeat } from "../../suggestions/same_command.ts";
 import { describeDoubt, doubtAboutInput, relevantDoubt } from "./doubts.ts";
 import type { SampleSet } from "./sample.ts";
 import {

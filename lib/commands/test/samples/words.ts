@@ -3,7 +3,7 @@
  * exercise's input with its expected output. A doubt is a line of a sample that
  * looks wrong, for example because it was copied badly.
  */
-import { formatValue } from "../../../testing/explain/phrases.ts";
+import { formatValue } from "../../../testing/causes/phrases.ts";
 import { commonCode } from "../../../tools/diagnosis/analysis/error_replies.ts";
 import type { Reservation } from "../../../tools/diagnosis/analysis/reservations.ts";
 import { mainQualifier } from "../../../tools/diagnosis/words/ending_words.ts";

@@ -3,7 +3,7 @@ import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { once } from "node:events";
 import process from "node:process";
 import type { Writable } from "node:stream";
-import type { Self } from "../../shared/commands.ts";
+import type { Self } from "../../commands.ts";
 import { type Round, ROUND_VARIABLE } from "../../shared/round/round.ts";
 
 /** A cancelled round gets this long to end its nodes, in ms. Then it is killed, and they end with it. */

@@ -6,21 +6,21 @@ import {
   searchOf,
 } from "../../../tools/report/terminal/command_result.ts";
 import { parseWithoutHelp, UsageError } from "../../../util/command_line.ts";
-import { singleRequest } from "../../shared/challenges/arguments.ts";
+import { singleRequest } from "../../challenges/arguments.ts";
 import type {
   Output,
   Searched,
   Task,
   Workshop,
-} from "../../shared/challenges/command.ts";
-import { runWithVerdict } from "../../shared/challenges/print_verdict.ts";
+} from "../../challenges/command.ts";
+import { runWithVerdict } from "../../challenges/print_verdict.ts";
 import {
   endingOfProgram,
   isFinding,
   record,
   recordResult,
 } from "../../shared/round/round.ts";
-import { changeFlags } from "../../shared/suggestions/same_command.ts";
+import { changeFlags } from "../../suggestions/same_command.ts";
 import {
   type SimCommand,
   simCommand,

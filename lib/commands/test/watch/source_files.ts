@@ -11,7 +11,7 @@ import {
   isInside,
 } from "../../../tools/languages/shared/folders.ts";
 import { orElse } from "../../../util/or_else.ts";
-import { FILE_NAME } from "../../shared/saved/location.ts";
+import { FILE_NAME } from "../../saved/location.ts";
 
 /** A watch looks this many levels below a project's folder. */
 const MAX_DEPTH = 10;

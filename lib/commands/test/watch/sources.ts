@@ -6,7 +6,7 @@ import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { orElse } from "../../../util/or_else.ts";
-import { FILE_NAME } from "../../shared/saved/location.ts";
+import { FILE_NAME } from "../../saved/location.ts";
 import { pairedFiles } from "../samples/files.ts";
 import { findProjectFolder, listSources } from "./source_files.ts";
 

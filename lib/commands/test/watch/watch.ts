@@ -19,16 +19,16 @@ import { plural } from "../../../util/plural.ts";
 import {
   withArguments,
   withoutSwitch,
-} from "../../shared/challenges/raw_arguments.ts";
-import type { Self } from "../../shared/commands.ts";
+} from "../../challenges/raw_arguments.ts";
+import type { Self } from "../../commands.ts";
 import {
   eventsIn,
   type Round,
   type StepResult,
 } from "../../shared/round/round.ts";
 import { clearScreen, measureScreen } from "../../shared/round/screen.ts";
-import { TEST, type TestValues } from "../../shared/test_options/flags.ts";
-import { randomSeed } from "../../shared/test_options/options.ts";
+import { TEST, type TestValues } from "../../test_options/flags.ts";
+import { randomSeed } from "../../test_options/options.ts";
 import { onEnter } from "./enter.ts";
 import { failureLine, lastLine } from "./last_line.ts";
 import { Memory } from "./memory.ts";

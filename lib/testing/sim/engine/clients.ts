@@ -8,7 +8,7 @@ import {
   isRefused,
 } from "../../checkers/final_errors.ts";
 import { PATIENT_CLIENT_MS } from "../../elections/plan.ts";
-import { clientOf } from "../../explain/messages/message.ts";
+import { clientOf } from "../../causes/messages/message.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import { Client, type ClientTimeouts } from "../cluster/client.ts";
 import { type Envelope, toEnvelope } from "../cluster/envelope.ts";

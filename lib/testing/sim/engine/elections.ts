@@ -8,7 +8,7 @@ import {
   type RequestStep,
   type Step,
 } from "../../elections/plan.ts";
-import { typeLabelOf } from "../../explain/messages/message.ts";
+import { typeLabelOf } from "../../causes/messages/message.ts";
 import { copyData } from "../../../util/copy_data.ts";
 import { requireSync } from "../../../util/require_sync.ts";
 import type { Client } from "../cluster/client.ts";

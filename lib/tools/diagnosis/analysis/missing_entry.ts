@@ -1,7 +1,7 @@
 /** Explains a Python error about the entry of an RPC that a node has already removed. */
 import { MIN_LIFETIME_MS } from "../../../testing/checkers/callback_counts.ts";
-import type { Remedy } from "../../../testing/explain/detectors/cause.ts";
-import { findRpc } from "../../../testing/explain/messages/find_rpc.ts";
+import type { Remedy } from "../../../testing/causes/detectors/cause.ts";
+import { findRpc } from "../../../testing/causes/messages/find_rpc.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 import { findCrash } from "./node_error.ts";

@@ -1,5 +1,5 @@
 /** Finds the crash or uncaught error of a node. */
-import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
+import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
 import type { TraceEvent } from "../../../testing/trace/event.ts";
 import { shortenMiddle } from "../../../util/shorten.ts";
 import type { LoggedError, ThreadError } from "../../runner/log_errors.ts";

@@ -3,15 +3,15 @@
  * such as a node's crash message or an error code.
  */
 import { isAddition } from "../../../testing/checkers/data_kind.ts";
-import type { Remedy } from "../../../testing/explain/detectors/cause.ts";
-import { isNonZeroId } from "../../../testing/explain/messages/linker.ts";
+import type { Remedy } from "../../../testing/causes/detectors/cause.ts";
+import { isNonZeroId } from "../../../testing/causes/messages/linker.ts";
 import {
   clientOf,
   isBetweenNodes,
   type TracedMessage,
-} from "../../../testing/explain/messages/message.ts";
-import type { Subject } from "../../../testing/explain/messages/subject.ts";
-import type { MessageTable } from "../../../testing/explain/messages/table.ts";
+} from "../../../testing/causes/messages/message.ts";
+import type { Subject } from "../../../testing/causes/messages/subject.ts";
+import type { MessageTable } from "../../../testing/causes/messages/table.ts";
 import { ErrorCode } from "../../../util/errors.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { remedyMissingEntry } from "./missing_entry.ts";

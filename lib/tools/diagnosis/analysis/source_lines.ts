@@ -3,7 +3,7 @@
  * in a repeat: a second run of the failed test, in which it records stacks and
  * counts lines. `results.json` stores them in its field `lines`.
  */
-import type { Role } from "../../../testing/explain/pointers.ts";
+import type { Role } from "../../../testing/causes/pointers.ts";
 import type { Stack } from "../../languages/shared/observer.ts";
 import type { Place } from "../../languages/shared/place.ts";
 

@@ -6,11 +6,11 @@ import { countRequests } from "../../../testing/checkers/history.ts";
 import {
   countMessageTypes,
   type MessageTypeStats,
-} from "../../../testing/explain/messages/message_types.ts";
+} from "../../../testing/causes/messages/message_types.ts";
 import {
   findRoutes,
   type Route,
-} from "../../../testing/explain/messages/spread.ts";
+} from "../../../testing/causes/messages/spread.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 

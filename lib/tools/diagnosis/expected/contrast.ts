@@ -10,7 +10,7 @@ import type {
   Finding,
   HistoryEntry,
 } from "../../../testing/checkers/history.ts";
-import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
+import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
 import { briefFields } from "../story/brief_body.ts";
 import type { Expectation, Expectations } from "./expectation.ts";
 import { LOGS } from "./logs.ts";

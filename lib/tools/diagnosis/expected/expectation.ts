@@ -1,7 +1,7 @@
 /** The types of the rules that say what a check expected of a reply. */
 import type { FindingKind } from "../../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { formatValue } from "../../../testing/explain/phrases.ts";
+import { formatValue } from "../../../testing/causes/phrases.ts";
 
 /** Longer values are shortened to this many characters. */
 const MAX_VALUE_LENGTH = 30;

@@ -9,7 +9,7 @@ import {
 import {
   formatPreciseSeconds,
   joinPhrases,
-} from "../../../testing/explain/phrases.ts";
+} from "../../../testing/causes/phrases.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { type Breach, brief, type Expectation } from "./expectation.ts";
 

@@ -4,7 +4,7 @@
  * of finding.
  */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { describeRegisterOperation } from "../../../testing/explain/phrases.ts";
+import { describeRegisterOperation } from "../../../testing/causes/phrases.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { plural } from "../../../util/plural.ts";
 import { briefDifference } from "../story/brief_body.ts";

@@ -3,7 +3,7 @@
  * lines. A repeat is a second run of a failed test, without the race detector,
  * in which Gyre looks for source lines.
  */
-import type { Blame } from "../../../testing/explain/pointers.ts";
+import type { Blame } from "../../../testing/causes/pointers.ts";
 import { alignColumns } from "../../../util/columns.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";

@@ -5,7 +5,7 @@
  *
  * A repeat is a second run of a failed test, in which Gyre records stacks.
  */
-import { formatSeconds } from "../../../testing/explain/phrases.ts";
+import { formatSeconds } from "../../../testing/causes/phrases.ts";
 import { findKnownFix } from "../../languages/runtimes.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
 import type { NodeErrors } from "../../runner/result.ts";

@@ -3,18 +3,18 @@ import {
   type HistoryEntry,
   requestTypeOf,
 } from "../../../testing/checkers/history.ts";
-import { explainMissingReply } from "../../../testing/explain/detectors/missing_reply.ts";
+import { explainMissingReply } from "../../../testing/causes/detectors/missing_reply.ts";
 import {
   formatBody,
   formatOperation,
   formatTimelineLine,
-} from "../../../testing/explain/evidence_lines.ts";
+} from "../../../testing/causes/evidence_lines.ts";
 import {
   isInternal,
   type TracedMessage,
-} from "../../../testing/explain/messages/message.ts";
-import { createSubject } from "../../../testing/explain/messages/subject.ts";
-import { formatValue } from "../../../testing/explain/phrases.ts";
+} from "../../../testing/causes/messages/message.ts";
+import { createSubject } from "../../../testing/causes/messages/subject.ts";
+import { formatValue } from "../../../testing/causes/phrases.ts";
 import { plural } from "../../../util/plural.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";

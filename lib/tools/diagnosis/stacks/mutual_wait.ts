@@ -5,9 +5,9 @@
 import {
   isBetweenNodes,
   type TracedMessage,
-} from "../../../testing/explain/messages/message.ts";
-import { REACTION_MS } from "../../../testing/explain/messages/timing.ts";
-import { formatType } from "../../../testing/explain/phrases.ts";
+} from "../../../testing/causes/messages/message.ts";
+import { REACTION_MS } from "../../../testing/causes/messages/timing.ts";
+import { formatType } from "../../../testing/causes/phrases.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";

@@ -4,7 +4,7 @@
  * It finds the lines that sent the failure's messages, the lines at which nodes
  * wait, and the code that never ran.
  */
-import { formatValue } from "../../../testing/explain/phrases.ts";
+import { formatValue } from "../../../testing/causes/phrases.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";
 import type { Stack } from "../../languages/shared/observer.ts";
 import type {

@@ -5,8 +5,8 @@
  * A repeat is a second run of a failed test, in which Gyre looks for source
  * lines.
  */
-import type { TracedMessage } from "../../../testing/explain/messages/message.ts";
-import type { Blame } from "../../../testing/explain/pointers.ts";
+import type { TracedMessage } from "../../../testing/causes/messages/message.ts";
+import type { Blame } from "../../../testing/causes/pointers.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
 import type { SourceLines } from "../analysis/source_lines.ts";

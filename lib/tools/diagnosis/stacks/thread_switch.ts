@@ -3,7 +3,7 @@
  * thread at one place, so that other threads overtook it. This module turns
  * that place into a note, marked source lines, and waits in the timeline.
  */
-import type { TracedMessage } from "../../../testing/explain/messages/message.ts";
+import type { TracedMessage } from "../../../testing/causes/messages/message.ts";
 import { indentedTable } from "../../../util/columns.ts";
 import type { Stack } from "../../languages/shared/observer.ts";
 import type { Place } from "../../languages/shared/place.ts";

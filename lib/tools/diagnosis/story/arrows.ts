@@ -3,21 +3,21 @@
  * terminal's timeline and the report's diagram are drawn. Such messages are
  * called marked. A message's number `m` is its position in the order of sending.
  */
-import { ALL_RULES } from "../../../testing/explain/causes/programs.ts";
-import { isReply } from "../../../testing/explain/messages/linker.ts";
+import { ALL_RULES } from "../../../testing/causes/rules/programs.ts";
+import { isReply } from "../../../testing/causes/messages/linker.ts";
 import {
   isClient,
   isLost,
   isStore,
   type TracedMessage,
   typeLabelOf,
-} from "../../../testing/explain/messages/message.ts";
-import type { MessageTable } from "../../../testing/explain/messages/table.ts";
+} from "../../../testing/causes/messages/message.ts";
+import type { MessageTable } from "../../../testing/causes/messages/table.ts";
 import {
   formatValue,
   MAX_WORD_LENGTH,
-} from "../../../testing/explain/phrases.ts";
-import type { Label, Mark } from "../../../testing/explain/pointers.ts";
+} from "../../../testing/causes/phrases.ts";
+import type { Label, Mark } from "../../../testing/causes/pointers.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { excerpt } from "../../../util/shorten.ts";
 import { lookUpSenderStack, type Senders } from "../analysis/source_lines.ts";

@@ -3,14 +3,14 @@
  * changed. The versions of a value are the values at the same place in related
  * messages. A change is a difference from one of them.
  */
-import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
+import { findWrongValues } from "../../../testing/causes/messages/focus.ts";
 import {
   contains,
   dataOf,
   isCollection,
-} from "../../../testing/explain/messages/relevance.ts";
-import type { Subject } from "../../../testing/explain/messages/subject.ts";
-import { formatValue } from "../../../testing/explain/phrases.ts";
+} from "../../../testing/causes/messages/relevance.ts";
+import type { Subject } from "../../../testing/causes/messages/subject.ts";
+import { formatValue } from "../../../testing/causes/phrases.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { plural } from "../../../util/plural.ts";
 import { excerpt, shortenMiddle } from "../../../util/shorten.ts";

@@ -3,7 +3,7 @@
  * terminal and the report show about it. A repeat is a second run of a failed
  * test, in which Gyre looks for source lines. A search is a use of `gyre sim`.
  */
-import { ALL_RULES } from "../../../testing/explain/causes/programs.ts";
+import { ALL_RULES } from "../../../testing/causes/rules/programs.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { Senders, SourceLines } from "../analysis/source_lines.ts";
 import type { Summary } from "../analysis/summary.ts";

@@ -3,7 +3,7 @@
  * elections. Such a run may have dozens of both, even after shrinking.
  */
 import type { Takeover } from "../../../testing/elections/leader_watch.ts";
-import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
+import { formatPreciseSeconds } from "../../../testing/causes/phrases.ts";
 import type { Fault } from "../../../testing/trace/fault.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { isNonEmpty, lastItem } from "../../../util/non_empty.ts";

@@ -1,10 +1,10 @@
 /** Selects the events of a failure's timeline: its marked messages, and the faults and log lines among them. */
-import { formatOperation } from "../../../testing/explain/evidence_lines.ts";
-import { REACTION_MS } from "../../../testing/explain/messages/timing.ts";
+import { formatOperation } from "../../../testing/causes/evidence_lines.ts";
+import { REACTION_MS } from "../../../testing/causes/messages/timing.ts";
 import {
   formatPreciseSeconds,
   MAX_QUOTED_LINE_LENGTH,
-} from "../../../testing/explain/phrases.ts";
+} from "../../../testing/causes/phrases.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { shorten } from "../../../util/shorten.ts";
 import { isMistake } from "../../runner/logged_mistakes.ts";

@@ -1,6 +1,6 @@
 /** Keeps huge texts and values out of a diagnosis. `messages.jsonl` still has them in full. */
 import type { Finding } from "../../../testing/checkers/history.ts";
-import { formatValue } from "../../../testing/explain/phrases.ts";
+import { formatValue } from "../../../testing/causes/phrases.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { shortened } from "../analysis/node_error.ts";
 import { briefDifference } from "./brief_body.ts";

@@ -6,7 +6,7 @@
 import {
   isBetweenNodes,
   type TracedMessage,
-} from "../../../testing/explain/messages/message.ts";
+} from "../../../testing/causes/messages/message.ts";
 import type { Fault } from "../../../testing/trace/fault.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";

@@ -10,16 +10,16 @@ import type { Takeover } from "../../../testing/elections/leader_watch.ts";
 import {
   formatBody,
   formatOperation,
-} from "../../../testing/explain/evidence_lines.ts";
+} from "../../../testing/causes/evidence_lines.ts";
 import {
   isLost,
   type TracedMessage,
-} from "../../../testing/explain/messages/message.ts";
-import { isSentDuring } from "../../../testing/explain/messages/timing.ts";
+} from "../../../testing/causes/messages/message.ts";
+import { isSentDuring } from "../../../testing/causes/messages/timing.ts";
 import {
   formatPreciseSeconds,
   MAX_QUOTED_LINE_LENGTH,
-} from "../../../testing/explain/phrases.ts";
+} from "../../../testing/causes/phrases.ts";
 import { isSetUpClient } from "../../../testing/maelstrom/clients.ts";
 import { excerpt } from "../../../util/shorten.ts";
 import type { CausedFault } from "../../runner/nemesis.ts";

@@ -5,7 +5,7 @@
  * A search runs a program with many seeds. A repeat is a second run of a failed
  * test, in which Gyre looks for source lines.
  */
-import type { Label } from "../../../testing/explain/pointers.ts";
+import type { Label } from "../../../testing/causes/pointers.ts";
 import type { NodeCommand, StaleBuild } from "../../languages/runtime.ts";
 import type { Place } from "../../languages/shared/place.ts";
 import type { Block } from "../analysis/source_lines.ts";

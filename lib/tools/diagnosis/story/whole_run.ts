@@ -3,8 +3,8 @@
  * lines. To keep the timeline short, similar steps are folded: the first step
  * is shown, and the others are only counted.
  */
-import { formatTimelineLine } from "../../../testing/explain/evidence_lines.ts";
-import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
+import { formatTimelineLine } from "../../../testing/causes/evidence_lines.ts";
+import { formatPreciseSeconds } from "../../../testing/causes/phrases.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { isNonEmpty, lastItem } from "../../../util/non_empty.ts";

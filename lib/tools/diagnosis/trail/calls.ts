@@ -4,28 +4,28 @@
  * Similar calls are folded: one example stands for the others.
  */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { mark } from "../../../testing/explain/causes/marks.ts";
+import { mark } from "../../../testing/causes/rules/marks.ts";
 import {
   type Access,
   findWriteOfSameValue,
-} from "../../../testing/explain/detectors/stores/accesses.ts";
-import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
+} from "../../../testing/causes/detectors/stores/accesses.ts";
+import { findWrongValues } from "../../../testing/causes/messages/focus.ts";
 import {
   isStore,
   linkOf,
   type TracedMessage,
-} from "../../../testing/explain/messages/message.ts";
+} from "../../../testing/causes/messages/message.ts";
 import {
   contains,
   containsUnderKey,
   guessKeyName,
   hasData,
   toExactContentKey,
-} from "../../../testing/explain/messages/relevance.ts";
-import { createServingTest } from "../../../testing/explain/messages/serving.ts";
-import type { Subject } from "../../../testing/explain/messages/subject.ts";
-import type { MessageTable } from "../../../testing/explain/messages/table.ts";
-import type { Mark, Role } from "../../../testing/explain/pointers.ts";
+} from "../../../testing/causes/messages/relevance.ts";
+import { createServingTest } from "../../../testing/causes/messages/serving.ts";
+import type { Subject } from "../../../testing/causes/messages/subject.ts";
+import type { MessageTable } from "../../../testing/causes/messages/table.ts";
+import type { Mark, Role } from "../../../testing/causes/pointers.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";

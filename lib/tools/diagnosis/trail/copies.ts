@@ -5,17 +5,17 @@
  */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { valueAfter } from "../../../testing/checkers/linearizability/register_model.ts";
-import { mark } from "../../../testing/explain/causes/marks.ts";
+import { mark } from "../../../testing/causes/rules/marks.ts";
 import {
   byArrival,
   hasArrived,
   isBetweenNodes,
   isLost,
   type TracedMessage,
-} from "../../../testing/explain/messages/message.ts";
-import type { Subject } from "../../../testing/explain/messages/subject.ts";
-import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
-import type { Label, Mark } from "../../../testing/explain/pointers.ts";
+} from "../../../testing/causes/messages/message.ts";
+import type { Subject } from "../../../testing/causes/messages/subject.ts";
+import { formatPreciseSeconds } from "../../../testing/causes/phrases.ts";
+import type { Label, Mark } from "../../../testing/causes/pointers.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { hasWrite, type Written } from "./has_write.ts";

@@ -1,8 +1,8 @@
 /** Selects the last inputs of a node that may have shaped its wrong result. */
 import { findWriteName } from "../../../testing/checkers/data_kind.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { mark } from "../../../testing/explain/causes/marks.ts";
-import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
+import { mark } from "../../../testing/causes/rules/marks.ts";
+import { findWrongValues } from "../../../testing/causes/messages/focus.ts";
 import {
   arrivedBeforeSending,
   byArrival,
@@ -11,14 +11,14 @@ import {
   isError,
   isStore,
   type TracedMessage,
-} from "../../../testing/explain/messages/message.ts";
+} from "../../../testing/causes/messages/message.ts";
 import {
   containsUnderKey,
   hasData,
-} from "../../../testing/explain/messages/relevance.ts";
-import type { Subject } from "../../../testing/explain/messages/subject.ts";
-import type { MessageTable } from "../../../testing/explain/messages/table.ts";
-import type { Mark } from "../../../testing/explain/pointers.ts";
+} from "../../../testing/causes/messages/relevance.ts";
+import type { Subject } from "../../../testing/causes/messages/subject.ts";
+import type { MessageTable } from "../../../testing/causes/messages/table.ts";
+import type { Mark } from "../../../testing/causes/pointers.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { lastItem } from "../../../util/non_empty.ts";
 import { preferRequests } from "./prefer_requests.ts";

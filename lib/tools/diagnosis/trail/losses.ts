@@ -5,22 +5,22 @@
  */
 import type { FindingKind } from "../../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
-import { isNonZeroId } from "../../../testing/explain/messages/linker.ts";
+import { findWrongValues } from "../../../testing/causes/messages/focus.ts";
+import { isNonZeroId } from "../../../testing/causes/messages/linker.ts";
 import {
   bySendOrder,
   hasArrived,
   isBetweenNodes,
   isLost,
   type TracedMessage,
-} from "../../../testing/explain/messages/message.ts";
+} from "../../../testing/causes/messages/message.ts";
 import {
   containsUnderKey,
   hasData,
   isCollection,
-} from "../../../testing/explain/messages/relevance.ts";
-import type { Subject } from "../../../testing/explain/messages/subject.ts";
-import type { MessageTable } from "../../../testing/explain/messages/table.ts";
+} from "../../../testing/causes/messages/relevance.ts";
+import type { Subject } from "../../../testing/causes/messages/subject.ts";
+import type { MessageTable } from "../../../testing/causes/messages/table.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import { preferRequests } from "./prefer_requests.ts";

@@ -1,6 +1,6 @@
 /** Tells the peers' messages that carry data from those that only acknowledge it. */
-import type { TracedMessage } from "../../../testing/explain/messages/message.ts";
-import type { MessageTable } from "../../../testing/explain/messages/table.ts";
+import type { TracedMessage } from "../../../testing/causes/messages/message.ts";
+import type { MessageTable } from "../../../testing/causes/messages/table.ts";
 
 /**
  * Drops the peers' replies if the peers also send data unasked. The replies are

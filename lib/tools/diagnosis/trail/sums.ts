@@ -4,7 +4,7 @@
  */
 import { isFromCheck } from "../../../testing/checkers/check_name.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import type { Subject } from "../../../testing/explain/messages/subject.ts";
+import type { Subject } from "../../../testing/causes/messages/subject.ts";
 
 /** A read of a counter that returned more than clients had added. */
 export interface Excess {

@@ -5,11 +5,11 @@
  */
 import { isRefused } from "../../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { mark } from "../../../testing/explain/causes/marks.ts";
-import { replayStores } from "../../../testing/explain/detectors/stores/accesses.ts";
-import { findWriters } from "../../../testing/explain/messages/focus.ts";
-import type { Subject } from "../../../testing/explain/messages/subject.ts";
-import type { Label, Mark } from "../../../testing/explain/pointers.ts";
+import { mark } from "../../../testing/causes/rules/marks.ts";
+import { replayStores } from "../../../testing/causes/detectors/stores/accesses.ts";
+import { findWriters } from "../../../testing/causes/messages/focus.ts";
+import type { Subject } from "../../../testing/causes/messages/subject.ts";
+import type { Label, Mark } from "../../../testing/causes/pointers.ts";
 import { listOwnedCalls, type Owners } from "../owners.ts";
 import { callMarks } from "./calls.ts";
 import { inputMarks } from "./inputs.ts";

@@ -5,8 +5,8 @@
 import type {
   AnyCause,
   Remedy,
-} from "../../../testing/explain/detectors/cause.ts";
-import type { Label } from "../../../testing/explain/pointers.ts";
+} from "../../../testing/causes/detectors/cause.ts";
+import type { Label } from "../../../testing/causes/pointers.ts";
 
 /** The kind of any claim. */
 export type ClaimKind =

@@ -2,13 +2,13 @@
  * Describes messages and faults in words. Timelines, `gyre show` and `gyre
  * replay` share these descriptions.
  */
-import { formatBody } from "../../../testing/explain/evidence_lines.ts";
+import { formatBody } from "../../../testing/causes/evidence_lines.ts";
 import {
   type AddressedBody,
   isReply,
   type LinkedMessage,
-} from "../../../testing/explain/messages/linker.ts";
-import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
+} from "../../../testing/causes/messages/linker.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/causes/phrases.ts";
 import type { TracedBody } from "../../../testing/trace/event.ts";
 import {
   describeFault,

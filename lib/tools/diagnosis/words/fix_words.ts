@@ -1,5 +1,5 @@
 /** Puts remedies into words. */
-import type { Remedy } from "../../../testing/explain/detectors/cause.ts";
+import type { Remedy } from "../../../testing/causes/detectors/cause.ts";
 import { CALLBACK_FIXES } from "./callback_fixes.ts";
 import type { Note } from "./note.ts";
 import { isAboutSending, sendingFixText } from "./sending_fixes.ts";

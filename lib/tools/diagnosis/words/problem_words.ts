@@ -7,8 +7,8 @@ import type {
   Finding,
   HistoryEntry,
 } from "../../../testing/checkers/history.ts";
-import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
-import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
+import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/causes/phrases.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";

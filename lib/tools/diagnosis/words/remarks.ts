@@ -3,7 +3,7 @@
  * replies and missing replies, and Gyre's own delays.
  */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { formatValue } from "../../../testing/explain/phrases.ts";
+import { formatValue } from "../../../testing/causes/phrases.ts";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";

@@ -2,7 +2,7 @@
  * The advice for lost values and floods: when to send a message, and when to
  * repeat it. The playground shows it, and has its own words for all other causes.
  */
-import type { Remedy } from "../../../testing/explain/detectors/cause.ts";
+import type { Remedy } from "../../../testing/causes/detectors/cause.ts";
 
 const SENDING_KINDS = [
   "repeat",

@@ -1,6 +1,6 @@
 /** Decides which messages of a leak check are lost, late or repeated. */
 import type { Message } from "../../../core/rpc/message.ts";
-import { isReply } from "../../../testing/explain/messages/linker.ts";
+import { isReply } from "../../../testing/causes/messages/linker.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { Phase } from "./rounds.ts";
 import { THRESHOLDS } from "./thresholds.ts";

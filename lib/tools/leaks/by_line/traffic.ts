@@ -2,8 +2,8 @@
  * Counts the messages of a cluster, and detects a storm: a round with too many
  * messages to measure.
  */
-import { findProgramFlood } from "../../../testing/explain/detectors/storm.ts";
-import { createSubject } from "../../../testing/explain/messages/subject.ts";
+import { findProgramFlood } from "../../../testing/causes/detectors/storm.ts";
+import { createSubject } from "../../../testing/causes/messages/subject.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { MessageLog } from "../../runner/message_log.ts";

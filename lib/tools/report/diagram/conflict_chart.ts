@@ -3,8 +3,8 @@
  * operation is a bar on a time axis, from its request to its reply.
  */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { clientOf } from "../../../testing/explain/messages/message.ts";
-import { describeRegisterOperation } from "../../../testing/explain/phrases.ts";
+import { clientOf } from "../../../testing/causes/messages/message.ts";
+import { describeRegisterOperation } from "../../../testing/causes/phrases.ts";
 import { escape } from "../../../util/html.ts";
 import { shortened } from "../../diagnosis/analysis/node_error.ts";
 

@@ -3,7 +3,7 @@
  * node or service.
  */
 import { SERVICES } from "../../../core/node/services.ts";
-import { isClient } from "../../../testing/explain/messages/message.ts";
+import { isClient } from "../../../testing/causes/messages/message.ts";
 import type { Arrow } from "../../diagnosis/story/story.ts";
 
 /** If a diagram would have more lanes than this, all clients share one lane. */

@@ -3,7 +3,7 @@
  * faults, waits and errors. Each row is HTML, and the reader can select it.
  * Unlike an SVG, HTML keeps its text legible at any width.
  */
-import { isClient } from "../../../testing/explain/messages/message.ts";
+import { isClient } from "../../../testing/causes/messages/message.ts";
 import { type Content, type Html, markup } from "../../../util/html.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import type { Arrow, Period } from "../../diagnosis/story/story.ts";

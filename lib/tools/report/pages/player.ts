@@ -2,7 +2,7 @@
  * Embeds the player in a report. The player replays the messages of a test as
  * an animation of the network.
  */
-import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
+import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
 import { errorMessage } from "../../../util/describe_error.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";

@@ -1,6 +1,6 @@
 /** Chooses the messages and log lines that a report's player shows. */
 import { gzipSync } from "node:zlib";
-import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/causes/phrases.ts";
 import { excerpt } from "../../../util/shorten.ts";
 import { type LogLine, logText } from "../../diagnosis/words/log_lines.ts";
 import type { SentMessage } from "../../runner/network.ts";

@@ -3,7 +3,7 @@
  * screen shows the diagnosis. The sections below it show the run itself: its
  * messages, charts and logs.
  */
-import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
+import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
 import { type Content, Html, markup } from "../../../util/html.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { EndedRun } from "../../diagnosis/examine.ts";

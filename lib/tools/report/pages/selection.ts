@@ -4,8 +4,8 @@
  * replaces the failure's source lines.
  */
 import { SERVICES } from "../../../core/node/services.ts";
-import { isClient } from "../../../testing/explain/messages/message.ts";
-import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
+import { isClient } from "../../../testing/causes/messages/message.ts";
+import { formatPreciseSeconds } from "../../../testing/causes/phrases.ts";
 import { type Html, markup } from "../../../util/html.ts";
 import type { Arrow } from "../../diagnosis/story/story.ts";
 import { plainText } from "../../../util/plain_text.ts";

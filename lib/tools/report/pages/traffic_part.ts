@@ -2,7 +2,7 @@
  * Renders the sections of a report that explain its figures: the messages by
  * type, and the route on which the slowest value reached all nodes.
  */
-import type { Route } from "../../../testing/explain/messages/spread.ts";
+import type { Route } from "../../../testing/causes/messages/spread.ts";
 import { type Content, escape, Html, markup } from "../../../util/html.ts";
 import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
 import {

@@ -4,10 +4,10 @@
  */
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { AddressedBody } from "../../../testing/explain/messages/linker.ts";
-import { isClient } from "../../../testing/explain/messages/message.ts";
-import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
-import type { Blame, StoredMark } from "../../../testing/explain/pointers.ts";
+import type { AddressedBody } from "../../../testing/causes/messages/linker.ts";
+import { isClient } from "../../../testing/causes/messages/message.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/causes/phrases.ts";
+import type { Blame, StoredMark } from "../../../testing/causes/pointers.ts";
 import type { Fault } from "../../../testing/trace/fault.ts";
 import { parseExact, stringifyExact } from "../../../util/exact_json.ts";
 import { shorten } from "../../../util/shorten.ts";

@@ -2,8 +2,8 @@
  * Merges the messages, faults and log lines of a failure into the events of the
  * terminal's timeline. A short reply shares the event of its request.
  */
-import { isClient } from "../../../testing/explain/messages/message.ts";
-import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
+import { isClient } from "../../../testing/causes/messages/message.ts";
+import { formatPreciseSeconds } from "../../../testing/causes/phrases.ts";
 import type {
   Arrow,
   Aside,

@@ -1,5 +1,5 @@
 /** Formats the time of an event, for timelines and diagrams. */
-import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
+import { formatPreciseSeconds } from "../../../testing/causes/phrases.ts";
 
 /**
  * Formats a time in seconds. Times count from the first request, so a negative

@@ -5,9 +5,9 @@
  * A route is the chain of messages, or hops, by which one value reached the
  * last node.
  */
-import type { MessageTypeStats } from "../../../testing/explain/messages/message_types.ts";
-import type { Route } from "../../../testing/explain/messages/spread.ts";
-import { formatSeconds } from "../../../testing/explain/phrases.ts";
+import type { MessageTypeStats } from "../../../testing/causes/messages/message_types.ts";
+import type { Route } from "../../../testing/causes/messages/spread.ts";
+import { formatSeconds } from "../../../testing/causes/phrases.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import { alignColumns } from "../../../util/columns.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";

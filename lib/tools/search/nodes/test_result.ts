@@ -4,10 +4,10 @@
 import { findCheckedKind } from "../../../testing/checkers/checked_kind.ts";
 import type { DataKind } from "../../../testing/checkers/data_kind.ts";
 import type { Finding } from "../../../testing/checkers/history.ts";
-import { MODULE_RULES } from "../../../testing/explain/causes/programs.ts";
-import type { ModuleCause } from "../../../testing/explain/detectors/cause.ts";
-import { explainWith } from "../../../testing/explain/explain.ts";
-import { isInternal } from "../../../testing/explain/messages/message.ts";
+import { MODULE_RULES } from "../../../testing/causes/rules/programs.ts";
+import type { ModuleCause } from "../../../testing/causes/detectors/cause.ts";
+import { explainWith } from "../../../testing/causes/explain.ts";
+import { isInternal } from "../../../testing/causes/messages/message.ts";
 import { resolveWorkload } from "../../../testing/maelstrom/workload.ts";
 import type { CausedFault } from "../../runner/nemesis.ts";
 import type { SentMessage } from "../../runner/network.ts";

@@ -2,11 +2,8 @@
  * Finds endless retries in the trace of a running simulation: a node that keeps
  * repeating a request to a key-value store while a client waits for it.
  */
-import {
-  isClient,
-  isStore,
-} from "../../../testing/explain/messages/message.ts";
-import type { RetryLoop } from "../../../testing/explain/messages/retry_loop.ts";
+import { isClient, isStore } from "../../../testing/causes/messages/message.ts";
+import type { RetryLoop } from "../../../testing/causes/messages/retry_loop.ts";
 import type { Message } from "../../../core/rpc/message.ts";
 import { beganDuring, RetryLoops } from "../../runner/retry_loops.ts";
 import type { TraceEvent } from "../../../testing/trace/event.ts";

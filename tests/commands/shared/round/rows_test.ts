@@ -5,14 +5,11 @@ import type {
   Needs,
   RunContext,
   Task,
-} from "../../../../lib/commands/shared/challenges/command.ts";
-import type {
-  EndedRow,
-  Row,
-} from "../../../../lib/commands/shared/table/row.ts";
-import { runRows } from "../../../../lib/commands/shared/table/run_rows.ts";
-import { tableLines } from "../../../../lib/commands/shared/table/table.ts";
-import { LiveTable } from "../../../../lib/commands/shared/table/table_view.ts";
+} from "../../../../lib/commands/challenges/command.ts";
+import type { EndedRow, Row } from "../../../../lib/commands/table/row.ts";
+import { runRows } from "../../../../lib/commands/table/run_rows.ts";
+import { tableLines } from "../../../../lib/commands/table/table.ts";
+import { LiveTable } from "../../../../lib/commands/table/table_view.ts";
 import type { Grade } from "../../../../lib/tools/diagnosis/analysis/ending.ts";
 import type { NodeError } from "../../../../lib/tools/diagnosis/analysis/node_error.ts";
 import { errorNote } from "../../../../lib/tools/diagnosis/stacks/errors.ts";

@@ -3,7 +3,7 @@ import { match } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { assertEquals } from "@std/assert";
-import { TEST } from "../../../../lib/commands/shared/test_options/flags.ts";
+import { TEST } from "../../../../lib/commands/test_options/flags.ts";
 import { watch } from "../../../../lib/commands/test/watch/watch.ts";
 import { parseWithoutHelp } from "../../../../lib/util/command_line.ts";
 import { outcome } from "../../../support/outcome.ts";

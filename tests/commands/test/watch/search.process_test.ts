@@ -4,7 +4,7 @@ import type {
   Output,
   RunContext,
   Task,
-} from "../../../../lib/commands/shared/challenges/command.ts";
+} from "../../../../lib/commands/challenges/command.ts";
 import { eventsIn } from "../../../../lib/commands/shared/round/round.ts";
 import type { SimCommand } from "../../../../lib/commands/sim/command.ts";
 import { SIM } from "../../../../lib/commands/sim/flags.ts";

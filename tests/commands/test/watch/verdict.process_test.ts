@@ -7,10 +7,10 @@ import type {
   RunContext,
   Task,
   Workshop,
-} from "../../../../lib/commands/shared/challenges/command.ts";
-import { runAndPrint } from "../../../../lib/commands/shared/challenges/run_one.ts";
+} from "../../../../lib/commands/challenges/command.ts";
+import { runAndPrint } from "../../../../lib/commands/challenges/run_one.ts";
 import { eventsIn } from "../../../../lib/commands/shared/round/round.ts";
-import { TEST } from "../../../../lib/commands/shared/test_options/flags.ts";
+import { TEST } from "../../../../lib/commands/test_options/flags.ts";
 import { failureLine } from "../../../../lib/commands/test/watch/last_line.ts";
 import { resultWith, storedIn } from "../../../support/results.ts";
 import { plainEnding } from "../../../../lib/tools/diagnosis/analysis/ending.ts";

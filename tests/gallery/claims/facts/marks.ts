@@ -1,5 +1,5 @@
 /** Facts about marked messages: their roles, their owners, and the labels that any of them may have. */
-import type { Role } from "../../../../lib/testing/explain/pointers.ts";
+import type { Role } from "../../../../lib/testing/causes/pointers.ts";
 import { hasClient } from "../../stored_run.ts";
 import { type Fact, type Facts, labels } from "../fact.ts";
 import {

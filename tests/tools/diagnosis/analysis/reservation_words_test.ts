@@ -2,8 +2,8 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import fc from "fast-check";
-import { formatRowAsJson } from "../../../../lib/commands/shared/table/row_json.ts";
-import { tableLines } from "../../../../lib/commands/shared/table/table.ts";
+import { formatRowAsJson } from "../../../../lib/commands/table/row_json.ts";
+import { tableLines } from "../../../../lib/commands/table/table.ts";
 import { lastLine } from "../../../../lib/commands/test/watch/last_line.ts";
 import { partitionDrops } from "../../../../lib/testing/sim/cluster/partition_drops.ts";
 import { samplesVerdict } from "../../../../lib/commands/test/samples/verdict.ts";

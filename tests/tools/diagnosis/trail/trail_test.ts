@@ -2,9 +2,9 @@
 import { doesNotMatch, match } from "node:assert";
 import { diagnosed } from "../../../support/diagnosis/diagnosed.ts";
 import { assertEquals } from "@std/assert";
-import type { Mark } from "../../../../lib/testing/explain/pointers.ts";
+import type { Mark } from "../../../../lib/testing/causes/pointers.ts";
 import { buildCase } from "../../../../lib/tools/diagnosis/case.ts";
-import { containsUnderKey } from "../../../../lib/testing/explain/messages/relevance.ts";
+import { containsUnderKey } from "../../../../lib/testing/causes/messages/relevance.ts";
 import { tableOf } from "../../../../lib/tools/runner/trace.ts";
 import type { FakeProgram } from "../../../support/runner/fake_machine.ts";
 import { testProgram } from "../../../support/runner/test_program.ts";

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { basename, join } from "node:path";
-import { resolveProgram } from "../../../../lib/commands/shared/program.ts";
+import { resolveProgram } from "../../../../lib/commands/program/program.ts";
 import { launch } from "../../../../lib/tools/languages/javascript/launch.ts";
 import { stdioOf } from "../../../../lib/tools/languages/javascript/node_module.ts";
 import { projectOf } from "../../../../lib/tools/languages/javascript/project.ts";

@@ -5,11 +5,11 @@ import { assertEquals } from "@std/assert";
 import {
   programsFor,
   withProgramFor,
-} from "../../../../lib/commands/shared/picking/programs.ts";
+} from "../../../../lib/commands/picking/programs.ts";
 import {
   resolveProgram,
   staleBuildOf,
-} from "../../../../lib/commands/shared/program.ts";
+} from "../../../../lib/commands/program/program.ts";
 import { launch } from "../../../../lib/tools/languages/javascript/launch.ts";
 import { GO, inFolder, PYTHON } from "../../../support/commands/folder.ts";
 import { test } from "../../../support/permissions.ts";

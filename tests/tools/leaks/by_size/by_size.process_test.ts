@@ -5,7 +5,7 @@ import { assertEquals } from "@std/assert";
 import {
   NO_WORDS,
   readTestCommand,
-} from "../../../../lib/commands/shared/test_options/options.ts";
+} from "../../../../lib/commands/test_options/options.ts";
 import { createWorkload } from "../../../../lib/testing/maelstrom/workloads.ts";
 import { HandleWatch } from "../../../../lib/tools/leaks/by_size/handle_watch.ts";
 import {

@@ -17,7 +17,7 @@ import {
   countFrom,
   TimedLogs,
 } from "../../../../lib/tools/report/store/timed_logs.ts";
-import { suggestForReport } from "../../../../lib/commands/shared/suggestions/next_steps.ts";
+import { suggestForReport } from "../../../../lib/commands/suggestions/next_steps.ts";
 import { diagnose } from "../../../../lib/tools/diagnosis/diagnose.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
 import { NO_LINES } from "../../../../lib/tools/source_lines/in_failed_run.ts";

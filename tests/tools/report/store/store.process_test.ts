@@ -10,7 +10,7 @@ import {
 import { temporaryFolder, test } from "../../../support/permissions.ts";
 import { succeed } from "../../../support/succeed.ts";
 import { ProcessOutput } from "../../../../lib/tools/process/output.ts";
-import { resultOfError } from "../../../../lib/commands/shared/challenges/attempt.ts";
+import { resultOfError } from "../../../../lib/commands/challenges/attempt.ts";
 import { inFolder } from "../../../support/commands/folder.ts";
 import { message, RUN, storeOf } from "../../../support/debugging/runs.ts";
 

@@ -1,7 +1,7 @@
 /** The first line of a verdict names what matters most. */
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
-import { tableLines } from "../../../../lib/commands/shared/table/table.ts";
+import { tableLines } from "../../../../lib/commands/table/table.ts";
 import { findStuckNodes } from "../../../../lib/tools/diagnosis/analysis/stuck.ts";
 import { gradeOf } from "../../../../lib/tools/diagnosis/analysis/summary.ts";
 import { diagnosedResult } from "../../../../lib/tools/report/terminal/result_text.ts";

@@ -1,0 +1,91 @@
+/** Runs `gyre test`, `gyre sim` or `gyre leaks` for the challenges of a command line. */
+import type { Grade } from "../../tools/diagnosis/analysis/ending.ts";
+import { type Flags, runCommand } from "../../util/command_line.ts";
+import { unlessInterrupted } from "../program/build.ts";
+import { describeIgnored } from "../saved/location.ts";
+import { refuseCommandAsBin } from "../suggestions/command_as_bin.ts";
+import { withSaveCommand } from "../suggestions/save_command.ts";
+import { runTable } from "../table/run_table.ts";
+import { malformedChallenges, misplacedChallenge } from "./arguments.ts";
+import {
+  type ChallengeCommand,
+  EXIT_CODES,
+  type Workshop,
+  worstOf,
+} from "./command.ts";
+import { commonValues } from "./common_values.ts";
+import { withExercise } from "./exercise.ts";
+import { withNodeAsBin } from "./node_flag.ts";
+import { runOne } from "./run_one.ts";
+import { readSelection, type Selection } from "./selection.ts";
+import { createWorkshop } from "./workshop.ts";
+
+/** Returns the exit code of the worst result. */
+export function eachChallenge<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  words: readonly string[],
+): Promise<number> {
+  const { line, exitCodes = EXIT_CODES } = command;
+  const running = runCommand(line, words, async (given) => {
+    refuseCommandAsBin(commonValues(given).bin ?? "", {
+      start: command.typed ?? line.name,
+      flags: line.flags,
+      args: words,
+    });
+    const typed = withNodeAsBin(given, words);
+    const selection = readSelection(command, typed);
+    if (command.watch && commonValues(selection.parsed).watch) {
+      await command.watch(selection.parsed, typed);
+      return exitCodes.interrupted;
+    }
+    for (const text of findTypos(selection)) {
+      console.error(`${line.name}: ${text}`);
+    }
+    const workshop = createWorkshop(command);
+    if (selection.ignored) workshop.warn(describeIgnored(selection.ignored));
+    const selections = command.findsExercise
+      ? await withExercise(command, selection, typed, workshop)
+      : [selection];
+    const grade = await runInTurn(command, selections, workshop)
+      .catch((error) => {
+        throw withSaveCommand(error, selection, workshop.gyre);
+      });
+    return exitCodes[grade];
+  });
+  return unlessInterrupted(running, exitCodes.interrupted);
+}
+
+/** Returns warnings about arguments for the program that the user probably meant as challenges. */
+function findTypos<T extends Flags>({ parsed, args }: Selection<T>): string[] {
+  const warnings: string[] = [];
+  const misplaced = misplacedChallenge(parsed, args);
+  if (misplaced !== undefined) {
+    warnings.push(
+      `${misplaced} is an argument for the program. To run it as a challenge, name it before the options`,
+    );
+  }
+  const malformed = malformedChallenges(parsed, args);
+  if (malformed !== undefined) {
+    warnings.push(
+      `${malformed} is no challenge, so it is an argument for the program. Write all, or a list such as 3a 3b 3c`,
+    );
+  }
+  return warnings;
+}
+
+/** Runs the selections, and returns the worst grade. An empty list means that the user has interrupted. */
+async function runInTurn<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  selections: readonly Selection<T>[],
+  workshop: Workshop,
+): Promise<Grade> {
+  const grades: Grade[] = [];
+  for (const selection of selections) {
+    const grade = selection.table
+      ? await runTable(command, selection, selection.table, workshop)
+      : await runOne(command, selection, workshop);
+    grades.push(grade);
+    if (grade === "interrupted") break;
+  }
+  return worstOf(grades) ?? "interrupted";
+}

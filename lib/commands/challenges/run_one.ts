@@ -1,0 +1,138 @@
+/** Runs a command for one challenge or workload, and prints its verdict. */
+import type { Grade } from "../../tools/diagnosis/analysis/ending.ts";
+import { storeSizeLines } from "../../tools/report/store/size.ts";
+import {
+  type CommandResult,
+  verdictOf,
+} from "../../tools/report/terminal/command_result.ts";
+import type { Arguments, Flags } from "../../util/command_line.ts";
+import { withProgramFor } from "../picking/programs.ts";
+import { describeProgram } from "../picking/words.ts";
+import { recordResult, takeNewNotes } from "../shared/round/round.ts";
+import { save, savedFlags } from "../saved/requests.ts";
+import { singleRequest } from "./arguments.ts";
+import type {
+  ChallengeCommand,
+  Output,
+  Task,
+  TaskResult,
+  Workshop,
+} from "./command.ts";
+import { commonValues } from "./common_values.ts";
+import { type Start, withFlags, withProgram } from "./edit_request.ts";
+import { runWithVerdict } from "./print_verdict.ts";
+import type { Selection } from "./selection.ts";
+
+/** Prepares and runs the selected challenge or workload. Returns the grade of the last run. */
+export async function runOne<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  selection: Selection<T>,
+  workshop: Workshop,
+): Promise<Grade> {
+  const task = await prepare(command, selection, workshop);
+  const output = chooseOutput(command, selection.parsed);
+  const { notice } = task;
+  // With --json, stdout has nothing else.
+  const print = output.isJson ? console.error : console.log;
+  if (notice) print(notice.first);
+  const { result } = await runAndPrint(command, task, workshop, output);
+  for (const line of takeNewNotes(command.round, storeSizeLines())) {
+    console.error(line);
+  }
+  if (notice) print(notice.last);
+  return result.ending.grade;
+}
+
+/** Chooses the format of a result from the flags. */
+export function chooseOutput<T extends Flags, Options>(
+  { round }: ChallengeCommand<T, Options>,
+  parsed: Arguments<T>,
+): Output {
+  const { json: isJson = false, verbose: isVerbose = false } = commonValues(
+    parsed,
+  );
+  return { isJson, isVerbose, isRow: false, isWatched: round !== undefined };
+}
+
+/**
+ * Runs a task `count` times, or until a run doesn't pass, and prints each verdict.
+ * In a watch, a short search over seeds comes first.
+ *
+ * @returns The last result, and the finding of that search.
+ */
+export async function runAndPrint<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  prepared: Task<Options>,
+  workshop: Workshop,
+  output: Output,
+): Promise<
+  { result: TaskResult<Options>; finding: CommandResult | undefined }
+> {
+  const searched = await command.search?.(prepared, workshop, output);
+  const task = searched?.task ?? prepared;
+  const finding = searched?.finding;
+  const abridge = (result: CommandResult) =>
+    finding && !output.isVerbose ? abridgeBelow(finding, result) : undefined;
+  const report = (result: CommandResult) =>
+    recordResult(command.round, "test", task.name ?? "", result);
+  for (let runsLeft = task.count ?? 1;; runsLeft--) {
+    const result = await runWithVerdict(command, task, output, abridge, report);
+    if (result.ending.grade !== "valid" || runsLeft === 1) {
+      return { result, finding };
+    }
+  }
+}
+
+/**
+ * Shortens a test's verdict, so that the finding of the search stays on the screen.
+ * Only a failure of another kind is printed in full. One of the same kind is left to
+ * the watch's last line.
+ */
+function abridgeBelow(
+  finding: CommandResult,
+  result: CommandResult,
+): CommandResult | undefined {
+  const { ending, summary } = result;
+  const hasFailed = ending.grade !== "valid" && ending.grade !== "unknown";
+  const isOtherKind = ending.failureKind !== finding.ending.failureKind;
+  if (hasFailed && isOtherKind) return undefined;
+  const lines = hasFailed ? [] : verdictOf(result).lines.slice(0, 1);
+  return { kind: "plain", ending, summary, lines };
+}
+
+/** Completes the request with `gyre.json`, finds its program, and saves both if the user asks for that. */
+async function prepare<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  { parsed, args, saved, programs }: Selection<T>,
+  workshop: Workshop,
+): Promise<Task<Options>> {
+  const { line, passesNumbersOn } = command;
+  const { warn } = workshop;
+  const { bin = "", save: isSaving } = commonValues(parsed);
+  const typed = singleRequest(parsed, args, passesNumbersOn);
+  const id = typed.challenge;
+  const savedEntry = id === undefined ? undefined : saved.entries.get(id);
+  const savedOptions = savedFlags(line, parsed, savedEntry);
+  const request = withFlags(line, typed, savedOptions);
+  const savedProgram = id === undefined ? undefined : programs.get(id);
+  if (savedProgram || savedOptions.length > 0) {
+    const description = describeProgram({
+      program: savedProgram?.bin ?? bin,
+      saved: savedProgram,
+      options: savedOptions,
+    });
+    warn(`with ${saved.path}, challenge ${id} is ${description}`);
+  }
+
+  const prepareWith = async (program: string, start?: Start) => {
+    const complete = withProgram(request, program, start);
+    const task = await command.prepare(complete, workshop);
+    if (isSaving) {
+      const confirmation = save(saved, [complete], warn);
+      warn(confirmation);
+    }
+    return task;
+  };
+  if (savedProgram) return await prepareWith(savedProgram.bin, savedProgram);
+  return await withProgramFor(id, bin, prepareWith, warn);
+}
