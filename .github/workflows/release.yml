@@ -1,5 +1,4 @@
-# Publishes binaries of a version: push a tag such as v0.1.1. The checks fail unless
-# the version is 0.1.x, which users' projects need: see tests/released/linked_test.ts.
+# Publishes binaries of a version: push a tag such as v0.2.1.
 name: release
 on:
   push:

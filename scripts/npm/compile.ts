@@ -1,7 +1,7 @@
 /** Compiles `lib/` to JavaScript with declarations, in `dist/npm/`. */
 import { Buffer } from "node:buffer";
 import { chmodSync, cpSync, existsSync, readdirSync, rmSync } from "node:fs";
-import { basename, dirname, join, posix } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import config from "../../deno.json" with { type: "json" };
 import manifest from "../../package.json" with { type: "json" };
@@ -26,18 +26,6 @@ const BUNDLED: Readonly<Record<string, Record<string, string>>> = {
   },
   "lib/tools/search/nodes/strip_types": { sucrase: "MIT" },
   "lib/tools/process/wasi/shim": { "@bjorn3/browser_wasi_shim": "MIT" },
-};
-
-/**
- * The `deno.json` of an older project maps exports to these paths, and stays as it is
- * when the project's copy of the package is updated.
- */
-const OLDER_PATHS: Readonly<Record<string, string>> = {
-  "lib/raft/file_journal": config.exports["./journal"],
-  "lib/nats/node": config.exports["./nats"],
-  "lib/sim/mod": config.exports["./sim"],
-  "lib/stdio/mod": config.exports["./stdio"],
-  "lib/testing/mod": config.exports["./testing"],
 };
 
 /** All files below a folder. */
@@ -90,15 +78,6 @@ function writeSources(dir: string): void {
     const module = `./${basename(path, ".js")}.ts`;
     Deno.writeTextFileSync(join(dir, module), `export * from "${source}";\n`);
     exports[name] = module;
-  }
-  for (const [path, source] of Object.entries(OLDER_PATHS)) {
-    const file = join(dir, `${path}.ts`);
-    Deno.mkdirSync(dirname(file), { recursive: true });
-    Deno.writeTextFileSync(
-      file,
-      `export * from "${posix.join("../..", source)}";\n`,
-    );
-    exports[`./${path}`] = `./${path}.ts`;
   }
   const { name, version, license, compilerOptions } = config;
   Deno.writeTextFileSync(

@@ -206,12 +206,12 @@ test("the manual has at most 21,000 words, besides the reference", () => {
   );
 });
 
-test("the index lists every page, except those that keep printed links working", () => {
+test("the index lists every page", () => {
   const index = readFromRoot("docs/README.md");
   const pages = filesLike(/\.md$/, "docs/")
     .map((path) => path.slice("docs/".length));
   assertEquals(
     pages.filter((path) => !index.includes(`](${path})`)).sort(),
-    ["README.md", "getting-started.md", "leaks.md"],
+    ["README.md"],
   );
 });

@@ -1,4 +1,4 @@
-/** Projects that use Gyre pass their own checks. `deno task test:projects` runs this. */
+/** Projects that use Gyre pass their own checks. `deno task verify projects` runs this. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { cpSync } from "node:fs";
 import { relative } from "node:path";

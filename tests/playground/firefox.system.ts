@@ -1,4 +1,4 @@
-/** The playground's main paths in Firefox. `BROWSER=firefox deno task test:playground` runs all tests there. */
+/** The playground's main paths in Firefox. `BROWSER=firefox deno task verify playground` runs all tests there. */
 import { pathToFileURL } from "node:url";
 import { encodeLink, FAULT_KINDS } from "../../lib/testing/sim/mod.ts";
 import { LESSONS } from "../../playground/lessons/mod.ts";

@@ -3,7 +3,6 @@
  * work. `released.process_test.ts` covers those of fc372aa, and has the rules for changes.
  */
 import { assert, assertEquals } from "@std/assert";
-import config from "../../deno.json" with { type: "json" };
 import { readArguments } from "../support/test_command.ts";
 import { test } from "../support/permissions.ts";
 
@@ -64,12 +63,4 @@ test("a57a86f: gyre test keeps its defaults, and accepts Maelstrom's other flags
   };
   assertEquals<unknown>(options, { ...options, ...expected });
   assertEquals(ignored.length, 7);
-});
-
-Deno.test("a57a86f: tasks exist", () => {
-  const tasks = [
-    ...["test:nats", "test:projects", "test:verdicts"],
-    ...["bench:nats", "bench:growth", "bench:test"],
-  ];
-  assertEquals(tasks.filter((name) => !(name in config.tasks)), []);
 });

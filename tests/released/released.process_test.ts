@@ -8,7 +8,6 @@
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { pnCounterWorkload, Simulation } from "@gyre/node/sim";
-import config from "../../deno.json" with { type: "json" };
 import { readCommandLine } from "../../lib/core/stdio/program.ts";
 import { SUBCOMMANDS } from "../../lib/commands/nodes.ts";
 import { outcome } from "../support/outcome.ts";
@@ -154,18 +153,4 @@ test("released options of deno task sim are accepted", async () => {
   assert(Deno.statSync(`${directory}/run.jsonl`).size > 0);
   assert(Deno.statSync(`${directory}/run.svg`).size > 0);
   Deno.removeSync(directory, { recursive: true });
-});
-
-test("released tasks and scripts exist", () => {
-  const tasks = [
-    ...["setup", "start", "demo", "test", "compile", "npm", "test:npm"],
-    ...["playground", "test:playground", "site", "new", "check", "lint"],
-    ...["fmt", "sim", "runs", "explore", "maelstrom", "ok", "fuzz", "mutants"],
-    ...["soak", "coverage", "bench", "bench:pipe", "bench:rpc", "bench:sim"],
-    ...["bench:raft", "bench:workloads", "bench:playground", "bench:check"],
-  ];
-  assertEquals(tasks.filter((name) => !(name in config.tasks)), []);
-  for (const script of ["setup.ts", "compile.ts"]) {
-    assert(Deno.statSync(new URL(`scripts/${script}`, root)).isFile);
-  }
 });

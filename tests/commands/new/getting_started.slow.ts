@@ -11,7 +11,7 @@ test("getting started: the documented files pass their test and a simulation", a
   const names = project.addGettingStarted("node");
   assertEquals(names, ["node.ts", "node_test.ts", "broadcast.ts", "kafka.ts"]);
 
-  // `deno task check` and `deno task test:projects` type check them.
+  // `deno task check` and `deno task verify projects` type check them.
   const test = await project.deno(["task", "test", "--no-check"], {
     below: "node",
   });

@@ -70,7 +70,7 @@ test("new: the tasks of a new project work, also with the documented second node
     help.stdout,
     "maelstrom-node counter: counts up and down\n",
   );
-  // `deno task test:projects` type checks it.
+  // `deno task verify projects` type checks it.
   const tests = await project.deno(["test", "--no-check"], { below: name });
   assertStringIncludes(tests.stdout, "3 passed | 0 failed", tests.stderr);
   assertEquals(tests.code, 0, tests.stderr);

@@ -1,4 +1,4 @@
-/** `deno task maelstrom` as a process, with a fake Maelstrom. */
+/** `deno task verify maelstrom` as a process, with a fake Maelstrom. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { SUBCOMMANDS } from "../../../lib/commands/nodes.ts";
 import { answers, recoveriesMs, silencesMs } from "./history.ts";

@@ -1,4 +1,4 @@
-/** A short run of `deno task fuzz`. */
+/** A short run of `deno task verify fuzz`. */
 import { seed } from "../../support/form.ts";
 import { test } from "../../support/permissions.ts";
 import { converse, converseWithProcess } from "./fuzz.ts";
@@ -18,7 +18,7 @@ for (
         await talk(seed, LINES);
       } catch (error) {
         throw new Error(
-          `replay: deno task fuzz --seed ${seed} --lines ${LINES}${option}`,
+          `replay: deno task verify fuzz --seed ${seed} --lines ${LINES}${option}`,
           { cause: error },
         );
       }

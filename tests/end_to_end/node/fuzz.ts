@@ -651,7 +651,7 @@ async function main(): Promise<void> {
     } catch (error) {
       console.error(
         `fuzz: seed ${seed + k}: ${(error as Error).message}
-replay: deno task fuzz --seed ${seed + k} --lines ${count}${
+replay: deno task verify fuzz --seed ${seed + k} --lines ${count}${
           real ? " --process" : ""
         }`,
       );

@@ -17,7 +17,7 @@ Deno.test("table.json has a current verdict for each node, and each workload has
   assertEquals(Object.keys(JUDGED), [...BY_NAME.keys()]);
   for (const [name, { options, runs }] of Object.entries(JUDGED)) {
     const isCurrent = options === BY_NAME.get(name)!.maelstrom && runs >= 2;
-    assert(isCurrent, `${name}: run deno task maelstrom --verdicts`);
+    assert(isCurrent, `${name}: run deno task verify maelstrom --verdicts`);
   }
 });
 

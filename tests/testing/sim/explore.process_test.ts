@@ -188,7 +188,7 @@ for (const [what, Class, found] of WRONG) {
 const task = (...args: string[]) =>
   runScript(new URL("./explore/main.ts", import.meta.url), ...args);
 
-test("deno task explore prints the number of states", async () => {
+test("deno task verify explore prints the number of states", async () => {
   const { code, stdout, stderr } = await task("rpcs", "--depth", "3");
   assertEquals([code, stderr], [0, ""]);
   assertStringIncludes(stdout, "\n  3 actions: ");
@@ -199,7 +199,7 @@ test("deno task explore prints the number of states", async () => {
   );
 });
 
-test("deno task explore --replay prints a transcript of the schedule", async () => {
+test("deno task verify explore --replay prints a transcript of the schedule", async () => {
   const schedule = "rpcs:send,send,time,deliver-0,abort";
   const { code, stdout } = await task("--replay", schedule);
   assertEquals(code, 0);
@@ -220,7 +220,7 @@ test("deno task explore --replay prints a transcript of the schedule", async () 
   ]);
 });
 
-test("deno task explore rejects invalid options", async () => {
+test("deno task verify explore rejects invalid options", async () => {
   for (
     const [args, text] of [
       [["nowhere"], "explore: there is no world 'nowhere' (try --help)"],

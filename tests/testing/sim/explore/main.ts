@@ -126,7 +126,9 @@ function explain(name: string, { schedule }: Counterexample): void {
   console.log(`\nAfter ${plural(schedule.length, "action")}:`);
   show(name, schedule);
   console.log(
-    `Replay it: deno task explore --replay ${name}:${schedule.join(",")}\n`,
+    `Replay it: deno task verify explore --replay ${name}:${
+      schedule.join(",")
+    }\n`,
   );
 }
 

@@ -1,4 +1,4 @@
-/** The small systems that `deno task explore` explores. */
+/** The small systems that `deno task verify explore` explores. */
 import type { Explorable } from "../../../../lib/testing/sim/mod.ts";
 import { Elections } from "./elections.ts";
 import { Rpcs } from "./rpcs.ts";
