@@ -40,7 +40,6 @@ export {
 } from "./protocols/peers/gossip.ts";
 export {
   type GossipPeers,
-  type Neighbourhood,
   star,
   type StarOptions,
   type Topology,
@@ -69,7 +68,6 @@ export {
 } from "./core/node/options.ts";
 export type { RpcCallback } from "./core/rpc/pending_rpcs.ts";
 export {
-  type Machine,
   Replica,
   type ReplicaOptions,
   type StateMachine,

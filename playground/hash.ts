@@ -1,7 +1,7 @@
 /**
  * Returns a short hash of a text, in base 36. It uses the formula of Java's
  * `String.hashCode`, on code points. The formula must never change, because
- * published links are recognized by their hashes.
+ * saved code is stored under names that contain these hashes.
  */
 export function shortHash(text: string): string {
   let hash = 0;

@@ -140,7 +140,6 @@ function explainElection(
   nodeCount: number,
 ): string[] {
   const ids = Object.keys(votes);
-  if (ids.length === 0) return []; // nodes with an older Gyre don't report their members
   const able = ids.filter((id) => votes[id] === "able");
   if (canElect) return [explainMissingLeader(able, nodeCount)];
   const obstacles = Object.entries(votes).flatMap(([id, vote]) =>

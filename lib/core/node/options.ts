@@ -65,11 +65,6 @@ export interface Transport {
    */
   caughtUp?(lateMs: number): Promise<void> | undefined;
   /**
-   * @deprecated The node never calls this method, because `inputGraceMs`
-   * measures elapsed time, not CPU time.
-   */
-  cpuMs?(): number | undefined;
-  /**
    * Writes a log line. Used only if the node has no `log` option.
    *
    * @param text The text of the log line.

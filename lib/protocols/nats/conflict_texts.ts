@@ -14,8 +14,8 @@ import { suggestRecoverValue } from "./recover_value.ts";
  * Names the process that the operator must end to stop a node. This is the
  * launcher if known, because the launcher would restart a killed node.
  */
-export function describeProcess({ ownerPid, pid, host }: Presence): string {
-  return `process ${ownerPid ?? pid} on ${host}`;
+export function describeProcess({ ownerPid, host }: Presence): string {
+  return `process ${ownerPid} on ${host}`;
 }
 
 /**

@@ -185,13 +185,9 @@ function isWaitingForCluster({ replica }: Presence): boolean {
   return !replica.raft;
 }
 
-function holdsData(node: Presence): boolean {
-  const reported = node.replica?.raft?.hasData;
-  if (reported !== undefined) return reported;
-  // A node without Raft is assumed to hold data once it has had clients. Older
-  // Gyre versions report only the log's length, and the first entry is a
-  // leader's no-op, not data.
-  return node.hasClients === true || logLengthOf(node) > 1;
+function holdsData({ replica, hasClients }: Presence): boolean {
+  // A node without Raft is assumed to hold data once it has had clients.
+  return replica?.raft?.hasData ?? hasClients === true;
 }
 
 /**
@@ -212,7 +208,7 @@ function haveSameSettings(own: Presence, other: Presence): boolean {
 }
 
 function logLengthOf({ replica }: Presence): number {
-  return replica?.raft?.log?.lastIndex ?? 0;
+  return replica?.raft?.log.lastIndex ?? 0;
 }
 
 function followsLeader({ replica }: Presence): boolean {

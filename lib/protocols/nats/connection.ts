@@ -5,7 +5,6 @@ import type {
 } from "@nats-io/transport-node";
 import { importNatsLibrary, type NatsLibrary } from "./client.ts";
 import { type Login, showServers } from "./login.ts";
-import { isToken } from "./subjects.ts";
 
 /** The delay between attempts to make the initial connection, in ms. */
 const RETRY_DELAY_MS = 500;
@@ -220,12 +219,7 @@ export async function connectOnce(
     ...RECONNECT_OPTIONS,
     servers: [...servers],
   };
-  if (user !== undefined) {
-    options.user = user;
-    // A per-user inbox lets the server's permissions hide this user's replies from
-    // other users.
-    if (isToken(user)) options.inboxPrefix = `_INBOX.${user}`;
-  }
+  if (user !== undefined) options.user = user;
   if (password !== undefined) options.pass = password;
   if (token !== undefined) options.token = token;
   if (tls !== undefined) options.tls = tls;

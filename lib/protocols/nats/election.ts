@@ -7,7 +7,7 @@ import type { NonEmpty } from "../../util/non_empty.ts";
 import { clusterNameOf } from "../raft/identity.ts";
 import { type Member, serverOf } from "../raft/messages.ts";
 import { findRecoverySource, type RecoverySource } from "../raft/successor.ts";
-import type { LogSummary, RaftState } from "../raft/status.ts";
+import type { RaftState } from "../raft/status.ts";
 import type { Presence } from "./presence.ts";
 import { suggestRecoverValue } from "./recover_value.ts";
 
@@ -51,11 +51,7 @@ export interface RaftCluster {
 interface RaftNode {
   presence: Presence;
   raft: RaftState;
-  log: LogSummary;
 }
-
-/** A placeholder for nodes on older Gyre versions, which don't announce their log. */
-const UNKNOWN_LOG: LogSummary = { members: [], lastTerm: 0, lastIndex: 0 };
 
 /**
  * Returns the id of a node's cluster; `undefined` if the node doesn't use Raft or
@@ -97,7 +93,7 @@ export function examineClusters(running: readonly Presence[]): RaftCluster[] {
   const nodes: RaftNode[] = [];
   for (const presence of running) {
     const raft = presence.replica?.raft;
-    if (raft) nodes.push({ presence, raft, log: raft.log ?? UNKNOWN_LOG });
+    if (raft) nodes.push({ presence, raft });
   }
   const clusters = groupBy(nodes, ({ raft }) => clusterNameOf(raft.cluster));
   return [...clusters].map(([id, clusterNodes]) =>
@@ -113,7 +109,7 @@ function examineCluster(
   const nodes = clusterNodes.map(({ presence }) => presence.id);
   const newestFirst: NonEmpty<RaftNode> = [...clusterNodes];
   newestFirst.sort(byNewestLog);
-  const { members, lastIndex: entries } = newestFirst[0].log;
+  const { members, lastIndex: entries } = newestFirst[0].raft.log;
   const votes = Object.fromEntries(
     members.toSorted().map((member) => {
       const status = classifyVoter(member, clusterNodes, running);
@@ -144,8 +140,8 @@ function examineCluster(
   };
 }
 
-function byNewestLog({ log: a }: RaftNode, { log: b }: RaftNode): number {
-  return b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex;
+function byNewestLog({ raft: a }: RaftNode, { raft: b }: RaftNode): number {
+  return b.log.lastTerm - a.log.lastTerm || b.log.lastIndex - a.log.lastIndex;
 }
 
 /** Whether a node leads, and a majority of all nodes follows it and accepts clients. */
@@ -190,8 +186,8 @@ function suggestRecovery(
   newestFirst: readonly RaftNode[],
   running: readonly Presence[],
 ): string | undefined {
-  const source = newestFirst.find(({ raft, log }) =>
-    raft.hasJournal && log.lastIndex > 0
+  const source = newestFirst.find(({ raft }) =>
+    raft.hasJournal && raft.log.lastIndex > 0
   );
   if (source === undefined) return undefined;
   return suggestRecoverValue(

@@ -16,10 +16,7 @@ export interface Recipient {
   msgId: number | undefined;
 }
 
-/**
- * A liveness probe and its reply. Neither has a `src`, so older Gyre versions
- * ignore both.
- */
+/** A liveness probe and its reply. The endpoint handles both, so the node sees neither. */
 const PING = '{"ping":true}';
 const PONG = '{"pong":true}';
 

@@ -66,12 +66,6 @@ export interface ClusterOptions {
    */
   isNew?: boolean | undefined;
   /**
-   * Has no effect.
-   *
-   * @deprecated Nodes detect an existing cluster automatically.
-   */
-  hasJournal?: boolean | undefined;
-  /**
    * Receives log lines about the connection, and the node's log lines unless the
    * node has its own `log` option.
    *
@@ -89,7 +83,6 @@ const CLUSTER_OPTIONS: Record<keyof ClusterOptions, true> = {
   user: true,
   password: true,
   isNew: true,
-  hasJournal: true,
   log: true,
 };
 

@@ -65,8 +65,8 @@ export interface Presence extends NodeState, Settings {
   id: string;
   /** The unique id of the launcher that runs the node. */
   owner: string;
-  /** The launcher's process id. Older Gyre versions omit this field. */
-  ownerPid?: number | undefined;
+  /** The launcher's process id. */
+  ownerPid: number;
   host: string;
   /**
    * The launcher's wall-clock start time, in ms. Used only to break ties in
@@ -85,15 +85,6 @@ export interface Presence extends NodeState, Settings {
   /** Present while the node refuses clients. */
   standoff?: Standoff | undefined;
 }
-
-/** Defaults for the fields that older Gyre versions don't announce. */
-const LEGACY_DEFAULTS = {
-  nodeIds: [],
-  heard: [],
-  startedAt: 0,
-  isStarting: false,
-  isNew: false,
-} satisfies Partial<Presence>;
 
 interface PresenceListener {
   onAnnouncement(presence: Presence): void;
@@ -121,8 +112,6 @@ export async function listen(
         isAllowed = false;
         return;
       }
-      const isRequestFromOlderVersion = Boolean(message.reply);
-      if (isRequestFromOlderVersion) return;
       const isRollCall = message.data.length === 0;
       if (isRollCall) return listener.onRollCall?.();
       const presence = parsePresence(message.string());
@@ -140,9 +129,8 @@ export async function listen(
  */
 function parsePresence(text: string): Presence | undefined {
   try {
-    const presence: Presence = { ...LEGACY_DEFAULTS, ...JSON.parse(text) };
-    const { owner, nodeIds, heard, source: recoverFrom } = presence;
-    if (recoverFrom) recoverFrom.number ??= 1; // older Gyre versions omit it
+    const presence: Presence = JSON.parse(text);
+    const { owner, nodeIds, heard } = presence;
     const isValid = typeof owner === "string" && Array.isArray(nodeIds) &&
       Array.isArray(heard);
     return isValid ? presence : undefined;

@@ -108,9 +108,6 @@ export class ReplicaWatch {
     const isAdmitted = isMember && Boolean(leader);
     if (!isAdmitted || this.#admittedMember === member) return;
     this.#admittedMember = member;
-    // Older Gyre versions don't report the founders, so a rejoin can't be
-    // detected.
-    if (founders === undefined) return;
     // A node that has lost its data rejoins under a new member id.
     if (founders.includes(member)) return;
     this.#options.print(`has rejoined the cluster as ${member}`);
@@ -122,7 +119,6 @@ function hasClusterOrLeaderChanged(
   previous: RaftState | undefined,
 ): boolean {
   // The founding members identify a cluster.
-  const isSameCluster =
-    current?.founders?.join() === previous?.founders?.join();
+  const isSameCluster = current?.founders.join() === previous?.founders.join();
   return !isSameCluster || current?.leader !== previous?.leader;
 }

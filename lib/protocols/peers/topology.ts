@@ -14,13 +14,6 @@ export interface GossipPeers {
 }
 
 /**
- * The old name of {@linkcode GossipPeers}.
- *
- * @deprecated Use {@linkcode GossipPeers}.
- */
-export type Neighbourhood = GossipPeers;
-
-/**
  * Returns the peers of a node. Updates reach all nodes if the resulting graph
  * is connected. While some nodes are unreachable, {@linkcode Gossip} calls the
  * topology again with only the reachable nodes, and adds the peers it returns.

@@ -6,14 +6,9 @@
 import type { AnyNode } from "../../core/node/node.ts";
 import { isSameList } from "../../util/is_same_list.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
-import { clusterIdOf, firstMemberOf } from "./identity.ts";
+import { clusterIdOf } from "./identity.ts";
 import type { JournaledRaft } from "./journaled_raft.ts";
-import {
-  type Member,
-  memberOf,
-  type RaftMessage,
-  serverOf,
-} from "./messages.ts";
+import { type Member, memberOf, serverOf } from "./messages.ts";
 import { checkPeer, sendToPeer } from "./peers.ts";
 import { findDifference } from "./settings.ts";
 import type { Launch } from "./status.ts";
@@ -148,18 +143,6 @@ export class Founding {
     if (this.#journaled.ensureOpen().raft.leader === undefined) {
       this.#introduceToAll();
     }
-  }
-
-  /**
-   * Joins the sender's cluster if this node is blank and the message is from a
-   * leader on an older Gyre version. Those versions send neither introductions nor
-   * cluster ids.
-   */
-  joinLegacyCluster({ type, cluster }: RaftMessage): void {
-    const isFromLeader = type === "appendEntries" || type === "installSnapshot";
-    const isFromLegacyLeader = isFromLeader && cluster === undefined;
-    if (!this.#journaled.ensureOpen().isBlank || !isFromLegacyLeader) return;
-    this.#journaled.enter(this.#node.nodeIds.map(firstMemberOf));
   }
 
   #handleIntroduction(src: string, peer: Introduction): void {

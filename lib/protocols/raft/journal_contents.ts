@@ -30,12 +30,13 @@ export function toRaftState(
   { id: member, founders, stored }: RaftStorage,
 ): RaftState | undefined {
   if (founders.length === 0) return undefined;
-  const { members, lastTerm, lastIndex, snapshot } = stored.log;
+  const { members, lastTerm, lastIndex, snapshot, hasData } = stored.log;
   return {
     member,
     founders,
     cluster: clusterIdOf(founders),
     hasJournal: true,
+    hasData,
     log: { members, lastTerm, lastIndex },
     isMember: members.includes(member),
     role: "follower",

@@ -33,13 +33,6 @@ import type { StateMachine } from "./state_machine.ts";
 
 export type { ReplicaOptions, StateMachine };
 
-/**
- * The former name of {@linkcode StateMachine}.
- *
- * @deprecated Use {@linkcode StateMachine}.
- */
-export type Machine<Command, Query> = StateMachine<Command, Query>;
-
 /** The number of ticks between attempts to join or rejoin the cluster. */
 const JOIN_INTERVAL_TICKS = 2;
 /**
@@ -278,7 +271,6 @@ export class Replica<Command, Query> {
 
   #receive({ src, body: message }: Message<RaftMessage>): void {
     checkPeer(this.#node, src);
-    this.#founding.joinLegacyCluster(message);
     if (!this.#journaled.isFromOwnCluster(message)) return;
     if (message.to !== this.#journaled.ensureOpen().raft.id) return; // to an earlier incarnation
     this.#journaled.ensureWritten().step(message);

@@ -15,14 +15,14 @@ export interface Difference {
 }
 
 /**
- * Returns the first setting in which a peer differs from this node. Settings that
- * are unknown are skipped: a peer on an older Gyre version has empty `nodeIds`.
+ * Returns the first setting in which a peer differs from this node. The workload
+ * counts only if both know theirs.
  */
 export function findDifference(
   own: Settings,
   { nodeIds, workload }: Settings,
 ): Difference | undefined {
-  if (nodeIds.length > 0 && !isSameList(nodeIds, own.nodeIds)) {
+  if (!isSameList(nodeIds, own.nodeIds)) {
     const text = `runs with the nodes ${nodeIds}, not ${own.nodeIds}`;
     return { setting: "nodeIds", text };
   }

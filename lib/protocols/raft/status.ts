@@ -24,22 +24,16 @@ export interface LogSummary {
 export interface RaftState {
   member: Member;
   /**
-   * The cluster's id. Clusters founded under Maelstrom or by older Gyre versions
-   * have none.
+   * The cluster's id. A cluster has none if it was founded under Maelstrom, or if its
+   * journals name no founders.
    */
   cluster?: string | undefined;
-  /**
-   * The initial configuration. Older Gyre versions omit `founders`, `log` and
-   * `hasJournal`.
-   */
-  founders?: readonly Member[];
-  log?: LogSummary;
-  hasJournal?: boolean;
-  /**
-   * Whether the log contains a command or a snapshot. Older Gyre versions omit
-   * this field.
-   */
-  hasData?: boolean;
+  /** The initial configuration. */
+  founders: readonly Member[];
+  log: LogSummary;
+  hasJournal: boolean;
+  /** Whether the log contains a command or a snapshot. */
+  hasData: boolean;
   /** Whether `member` is in the latest configuration. */
   isMember: boolean;
   role: Role;

@@ -35,7 +35,6 @@ import {
   wholeNumber,
 } from "./value_checks.ts";
 
-const checkCrashes = oneOf(["all", "minority"]);
 const checkDuration = between(0, 1e12, "from 0 to 1e12 ms");
 const checkByteLimit = between(0, Infinity, "from 0");
 
@@ -75,8 +74,7 @@ const SIMULATION_CHECKS: Checks<SimulationOptions> = {
   bytes: objectWithFields(BYTES_CHECKS),
   faults: checkFaults,
   needs: wholeNumber(1),
-  // `null` is allowed for compatibility. It has the effect of "minority".
-  crashes: (value, name) => checkCrashes(value ?? "minority", name),
+  crashes: oneOf(["all", "minority"]),
   recoveryMs: checkDuration,
   workload: orFunction(checkWorkload),
   topology: oneOf(TOPOLOGY_SHAPES),

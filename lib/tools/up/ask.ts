@@ -51,9 +51,8 @@ export async function ask(
     // subjects, so silence must also count as "not running". That error promises
     // that the request had no effect, so the request is sent only after a ping
     // has succeeded.
-    const alive = pingNode(connection, subjects, endpoint, dest);
     const pingFailure = await withTimeout(
-      Promise.race([incoming.promise, alive]),
+      Promise.race([incoming.promise, endpoint.ping(dest)]),
       PING_MS,
       notRunning(dest),
     );
@@ -115,23 +114,4 @@ function noReply(dest: string): Body {
 function notSent(error: unknown): Body {
   const code = error instanceof RpcError ? error.code : undefined;
   return { type: "error", code, text: errorMessage(error) };
-}
-
-/**
- * Pings a node, and resolves when it answers. Nodes of earlier Gyre versions
- * don't answer pings, so this also requests the node's presence.
- */
-function pingNode(
-  { client }: Connection,
-  subjects: Subjects,
-  endpoint: Endpoint,
-  dest: string,
-): Promise<undefined> {
-  return new Promise((resolve, reject) => {
-    const confirm = () => resolve(undefined);
-    endpoint.ping(dest).then(confirm, reject);
-    // A failure of this request proves nothing, because the ping may still succeed.
-    client.request(subjects.presence(dest), "", { timeout: PING_MS })
-      .then(confirm, () => {});
-  });
 }

@@ -121,12 +121,11 @@ Deno.test("status: without a leader, it names each obstacle and the way out", ()
   );
 });
 
-Deno.test("status: members of an earlier version get no advice, and neither does a recovery", () => {
+Deno.test("status: a recovery gets no advice", () => {
   const expected = [
     "cluster a is on n1 and n2: last entry 7",
     "the cluster can't serve requests",
   ];
-  assertEquals(adviceFor({ clusters: [cluster()] }), expected);
   const clusters = [cluster({ recover: "n1@a", votes: { n1: "blank" } })];
   assertEquals(adviceFor({ clusters, isRecovering: true }), expected);
 });

@@ -126,26 +126,6 @@ Deno.test("the package has all exports", () => {
   );
 });
 
-Deno.test("the package has its exports and types at the paths that projects of 2b1b3ab name", async () => {
-  const built = pathToFileURL(`${project}/node_modules/@gyre/node/dist/npm/`);
-  const paths = {
-    mod: "mod",
-    journal: "raft/file_journal",
-    nats: "nats/node",
-    sim: "sim/mod",
-    stdio: "stdio/mod",
-    testing: "testing/mod",
-  };
-  for (const [entry, path] of Object.entries(paths)) {
-    Deno.statSync(new URL(`lib/${path}.d.ts`, built));
-    const code = `import { deepEqual } from "node:assert/strict";
-import * as expected from "${built}${entry}.js";
-import * as actual from "${built}lib/${path}.js";
-deepEqual({ ...actual }, { ...expected });`;
-    await succeed([node, "--input-type=module", "-e", code]);
-  }
-});
-
 Deno.test("publint finds no problems", async () => {
   const said = await succeed(
     [npx, "-y", "publint@0.3.25", "run", file, "--strict"],

@@ -410,12 +410,6 @@ Deno.test("lessons: their texts are whole sentences, and their titles and answer
   }
 });
 
-Deno.test("lessons: each released link to a lesson still leads to it", async () => {
-  for (const [id, link] of Object.entries(firstLinks.lessons)) {
-    assertEquals(findLessonOfRun(await decodeLink(link))?.id, id);
-  }
-});
-
 Deno.test("lessons: gossip doesn't wait for news that n0 has, or that another node lacks, too", () => {
   const nodes = showing("has news #0", "has news #0–1", "has news #0, #2");
   assertEquals(

@@ -265,39 +265,6 @@ inPage(
   },
 );
 
-/** Links to the runs of lessons, as earlier versions of the page made them. */
-const LESSON_LINKS = {
-  "A lost message":
-    "1.eJx0Ul1r3DAQ_CvThYKPGJ8vyUFxuFLoU6BflJY-1H3QyXtnEVtyJbmNMfrvRbKPJA99MdrdmdnZXc_019iHzoiGKmLZGsrJDF4Z7aiayTE3VO1y0qZhR9VNrLIVK-C2zKkZl_Cjo-q6LMsyJ8vS_GE7xdSblJGdYu2_qZ7N6GP6JqV_j4pTeJtCzT66iY074VnLKT4b5bxVxzE2oYpGrU7G9pRTz2Lpui_DpcWH__Kk0c4L7Z8Rd9f7EJbZPj_NbAf5zGgcKYKcGa1kqkj1g7EefhoYMz6ZhhFwsqZHTe_Ok-Vt1Kvprta13m7xQ_kWLGSLuF4IxDKcmBxa7joDbyC08S1bGM05jhOExtcv74vEv_cOUnTdUcgHKIeBdaP0GaP2qoNvGZaHboI0PbscxuJkLHbFHq6oNT8mt6dRyzggHPvvQxYtVMn7BnOtgY49ND96HFDexUREFEZndfopasqRzTiaZkLY4PB2YQFpqUjmHQ4LK37uG1ecVOfZZplqEkM1eHV4AdmkTi9EcFjFfkY3V1d4vcZFx_rs218rJanYQWapmmNO96hQU9ppTQg5ssVpSOXLRSvs9mWJcGlu2Y9WY07XqdKIRTpUSIAV97SOVf-ins1hEyGh1hT-AQAA__8DAHh5Fhs",
-  "The old leader":
-    "1.eJx0T8sKAjEQ-5ecK3R9gPYbFC_-QG1HKO7OaB8rIv136aroxdskk5DkgZvEcy_Ww6APPDuPUJBLDsIJ5oFE5GE6BRZPCWbVvhTtW9BttIIvL7xLMAuttVaI5GSkeG_UemJcH4jzIQwkJX-UCtcSaILLCTLlVqgl9zYTu3s7fUg5hmNpITAoHE4SBygMZN-p9ZOw_Wtzwilbzj--blXra9r-Ozle3E_Nuda61voEAAD__wMAA5xjqg",
-};
-/** The text of this lesson describes rings that its run in the link doesn't show. */
-const OFFERED =
-  "1.eJx0VN1v0zAQ_1cOa0iOFrqMMWnK1ooHeEBi8AJPZNLc-LpYc33BdpaVKP87svPVIvHS2ue7-33cKR1ryT5rEpLlDMuKWMqo9oqMY3nHHKJk-WXKDEl0LL8Kr2jFmHCTpUw2w_Xesfx9lmVZyiyW9IL2EEI3MVJqhcb_UHukxofwVQz_bhTG64d4NegDmwCshUdTHsJRKuet2jYBhOWsMWpHds9StkcRUa-yrJ8gvv63riTjvDD-qPDyOuv7Qdv3RbOtyyOiQVJIctTYElnO1L4m68EfaoQOvpFE6GFnaQ8F-_h0sHgR-hXstjCFubiATyikVgYdbA_gK4RSU_kMZOKlFVqnsBcSw3MljMyhrYQHQx48gaRVYfA1Qu4aUwaW4ND_rHmAySOBFLrY6Bu1KbiKWugT6AoDEEWDnCmswWAL96K-M81-izaF4X_Dk9uQr9GDwVcPa8jmgDCuRYvyJOiJPgurD3Mw4HKewHoDj61Q3sGOLJx1M_jKqT_Yp0u7s2469ik8iReEpg59AWPjs27C6B8DuwASNK_I8CLuasFS4B1sSR6C4vVmED3JHqRFza_-_Pz2-I18hTb6ETqGny_SrXZKe7ScKxm7KQlv1icpyUkT4Z6jK2NCO5oIi-Erh55PVo8j4gmcQ9j_KTuW27rkA6lfI--3I8mVRvPkq4cw5bB1ORSsQq2pYNCnwI-FA6gd8AVeokaPI4Mkmb2f3QBA7TBWLSrg3SjtbuA5D3su6yfuFn1jDXQQ5pHHUazCEfqYMOYtYxuJT7R51ycns8Xw3eDX2T-6wirxwfTRnnQ2-QFotzg-Lv5kxeL5Zj0nJUcDOnVokjdz7wvD-r8AAAD__wMAn06uaA";
-
-inPage(
-  "an old link to a lesson replays its run, and shows or offers the lesson",
-  async (playground) => {
-    const { page } = playground;
-    await playground.button("Open lesson 3").click();
-    await page.getByRole("heading", { name: "The time of day" }).waitFor();
-    for (const [name, link] of Object.entries(LESSON_LINKS)) {
-      const other = await openPlayground(browser!, file, {
-        hash: `#${link}`,
-        reducedMotion: "no-preference",
-      });
-      await other.page.getByRole("heading", { name }).waitFor();
-      await other.step();
-      assertEquals(await other.button("Pause").count(), 0, "first the guess");
-      await other.goTo(500);
-      assertEquals(await other.run(), await decodeLink(link));
-      await other.close();
-    }
-  },
-  { hash: `#${OFFERED}` },
-);
-
 inPage(
   "a reload shows the same lesson, answer, file and tab, also if the browser has forgotten the state of its history",
   async (playground) => {

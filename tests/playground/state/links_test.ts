@@ -147,15 +147,27 @@ Deno.test("open: the start page leaves the user's saved code in the editor", asy
   assertEquals([files.file.value, files.lastFile.value], [saved, saved]);
 });
 
-Deno.test("open: each released link to a lesson belongs to that lesson, under its released number", async () => {
-  for (
-    const [index, [id, link]] of Object.entries(firstLinks.lessons).entries()
-  ) {
+Deno.test('the lessons keep their order, because saved files have names such as "My copy of Lesson 2"', () => {
+  assertEquals(LESSONS.slice(0, 12).map(({ id }) => id), [
+    "lost-rpc",
+    "leak",
+    "wall-clock",
+    "late-duplicate",
+    "false-timeouts",
+    "retries",
+    "lost-updates",
+    "gossip",
+    "stale-reads",
+    "split-brain",
+    "election",
+    "deposed",
+  ]);
+});
+
+Deno.test("open: a link to a lesson's run belongs to that lesson", async () => {
+  for (const { id, run } of LESSONS) {
     await using page = new FakePage();
-    page.location.hash = `#${link}`;
-    await open.openPage();
-    // Saved files have names such as "My copy of Lesson 2".
-    assertEquals(LESSONS[index]?.id, id);
+    await openAt(page, run, "");
     assertEquals(links.ownLesson.value?.id, id);
   }
 });

@@ -115,16 +115,11 @@ Deno.test("connection: the client gets exactly the parts that the login has", as
   const added = Object.entries(options).filter(([name]) => !(name in plain));
   assertEquals(Object.fromEntries(added), {
     user: "ann",
-    inboxPrefix: "_INBOX.ann",
     pass: "p",
     token: "t",
     tls: {},
     authenticator: "c",
   });
-  assertEquals(
-    (await connectWith({ user: "a.b" })).options.inboxPrefix,
-    undefined,
-  );
 });
 
 Deno.test("connection: the client keeps trying the given servers, the least recent first", async () => {

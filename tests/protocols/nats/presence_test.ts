@@ -19,33 +19,20 @@ async function listening() {
   return { client, heard };
 }
 
-Deno.test("presence: the id comes from the subject, and an earlier version's fields get defaults", async () => {
+const VALID = { owner: "o", nodeIds: ["n2"], heard: [] };
+
+Deno.test("presence: the id comes from the subject", async () => {
   const { client, heard } = await listening();
-  client.deliver("gyre.up.n2", '{"owner":"o","id":"n9","source":{"id":"n1"}}');
-  assertEquals(heard, [{
-    id: "n2",
-    owner: "o",
-    source: { id: "n1", number: 1 },
-    nodeIds: [],
-    heard: [],
-    startedAt: 0,
-    isStarting: false,
-    isNew: false,
-  }]);
+  client.deliver("gyre.up.n2", JSON.stringify({ ...VALID, id: "n9" }));
+  assertEquals(heard, [{ ...VALID, id: "n2" }]);
 });
 
-Deno.test("presence: requests and invalid announcements are ignored", async () => {
+Deno.test("presence: invalid announcements are ignored", async () => {
   const { client, heard } = await listening();
-  client.deliver("gyre.up.n2", '{"owner":"o"}', "_INBOX.1");
-  for (
-    const text of [
-      "{",
-      "{}",
-      '{"owner":"o","nodeIds":1}',
-      '{"owner":"o","heard":1}',
-    ]
-  ) {
-    client.deliver("gyre.up.n2", text);
+  client.deliver("gyre.up.n2", "{");
+  client.deliver("gyre.up.n2", "null");
+  for (const field of Object.keys(VALID)) {
+    client.deliver("gyre.up.n2", JSON.stringify({ ...VALID, [field]: 1 }));
   }
   assertEquals(heard, []);
 });

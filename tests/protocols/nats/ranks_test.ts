@@ -1,4 +1,4 @@
-/** The finer rules of a conflict: ties, twins, and the announcements of earlier versions. */
+/** The finer rules of a conflict: ties, twins and strays. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import {
   describeStandoff,
@@ -65,21 +65,15 @@ Deno.test("conflicts: at equal size, data ranks higher, and a quorum counts only
   assertEquals(judge({ ...X, ...quorum }, Y), "stop, continue");
 });
 
-Deno.test("conflicts: an earlier version has data if its log has more than an election's entry", () => {
-  const logOf = (lastIndex: number) =>
-    withRaft({
-      hasData: undefined,
-      log: { members: [], lastTerm: 1, lastIndex },
-    });
-  assertEquals(judge(X, Y, logOf(1)), "stop, continue");
-  assertEquals(judge(X, Y, logOf(2)), "continue, stop");
-});
-
 Deno.test("conflicts: a stray stops only if it has a log", () => {
   const serving = { ...Y, ids: "n2,n3", hasLeader: true };
   assertEquals(judge(X, serving), "stop, continue");
   assertEquals(
-    judge(X, serving, withRaft({ log: undefined })),
+    judge(
+      X,
+      serving,
+      withRaft({ log: { members: [], lastTerm: 0, lastIndex: 0 } }),
+    ),
     "continue, continue",
   );
 });

@@ -174,12 +174,8 @@ Deno.test("founding: a process with a restored journal gets no result of another
 
 Deno.test("founding: nodes without journals replace those of a cluster without an id, one by one", async () => {
   const cluster = await founded(0, { isNumbered: true });
-  cluster.loses = ({ type }, dest) =>
-    type === "raft_introduction" && !upgraded.includes(dest);
-  const upgraded: string[] = [];
   for (const id of NODE_IDS) {
     await cluster.kill(id);
-    upgraded.push(id);
     cluster.start(id, UP, undefined, false);
     await assertValue(cluster, 1);
   }

@@ -185,15 +185,11 @@ Deno.test("introductions: a node with a log refuses only if a majority follows a
   );
 });
 
-Deno.test("introductions: a blank node joins an earlier version only at a message of its leader", async () => {
-  for (const type of ["appendEntries", "installSnapshot"]) {
-    const { tell, status } = await blankNode();
-    await tell("n1", "requestVote", {});
-    await tell("n1", type, { cluster: "k" });
-    assertEquals((await status()).raft, undefined);
-    await tell("n1", type, {});
-    assertEquals((await status()).raft?.founders, ["n3/0", "n2/0", "n1/0"]);
-  }
+Deno.test("introductions: a leader's entries alone don't make a blank node join", async () => {
+  const { tell, status } = await blankNode();
+  await tell("n1", "appendEntries", {});
+  await tell("n1", "appendEntries", { cluster: "k" });
+  assertEquals((await status()).raft, undefined);
 });
 
 Deno.test("reports: a launcher that doesn't answer gets only one", async () => {

@@ -46,7 +46,7 @@ export function announced(group: Group, startedAt = 0): NonEmpty<Presence> {
   });
   const nodes = ids.map((id) => ({
     ...{ id, workload, nodeIds: all.split(","), startedAt },
-    ...{ owner: `${startedAt}`, host: "h", pid: 1, heard: [] },
+    ...{ owner: `${startedAt}`, ownerPid: 1, host: "h", pid: 1, heard: [] },
     ...{ isStarting: false, isNew: false, hasClients: hasData },
     replica: cluster
       ? { raft: raftOf(id), pendingRpcs: 0, ageMs: 0 }

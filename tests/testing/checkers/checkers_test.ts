@@ -149,7 +149,7 @@ Deno.test("registers: an unknown operation is an error", () => {
 /** Checks a history by trying all orders. */
 function isLinearizableNaively(history: HistoryEntry[]): boolean {
   const all = history.filter((one) =>
-    one.status !== "fail" || registerModel.tells!(one)
+    one.status !== "fail" || registerModel.constrainsState!(one)
   );
   const search = (left: HistoryEntry[], state: unknown): boolean => {
     if (left.every(({ status }) => status === "info")) return true;

@@ -13,7 +13,6 @@ Deno.test("options: the ends of each range are valid", () => {
     }),
     undefined,
   );
-  assertEquals(errorFor({ crashes: null }), undefined);
 });
 
 Deno.test("options: an error names the option, the valid values and the given one", () => {

@@ -153,11 +153,11 @@ test("a password in NATS_URL works, or is refused without being shown", async ()
   assertEquals(stdout, "error 1: n1 is not running");
 });
 
-test("nodes run with the permissions that earlier versions documented", async () => {
+test("a node that may not see the others' announcements warns, and still runs", async () => {
   await using server = await startWith(`authorization { users = [
     { user: n1, password: one, permissions: { allow_responses: true
       publish: ["gyre.*.n1", "gyre.up.*"]
-      subscribe: ["gyre.n1.>", "gyre.up.n1", "_INBOX.n1.>"] } }
+      subscribe: ["gyre.n1.>", "gyre.up.n1"] } }
     { user: client, password: ask } ] }`);
   const nats = ["--nats", server.address];
   await using up = await Up.start([

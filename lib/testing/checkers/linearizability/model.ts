@@ -32,19 +32,6 @@ export interface SequentialModel<State> {
    * speeds up the search considerably. By default, no operation is read-only.
    */
   isReadOnly?(entry: HistoryEntry): boolean;
-  /**
-   * The old name of {@linkcode SequentialModel.constrainsState}.
-   *
-   * @deprecated Use `constrainsState`.
-   * @param entry An operation with status "fail".
-   */
-  tells?(entry: HistoryEntry): boolean;
-  /**
-   * The old name of {@linkcode SequentialModel.isReadOnly}.
-   *
-   * @deprecated Use `isReadOnly`.
-   */
-  looks?(entry: HistoryEntry): boolean;
 }
 
 /** Calls a model's `step` with a copy, because the search returns to earlier states. */
@@ -56,20 +43,20 @@ export function step<State>(
   return requireSync(model.step(copyData(state), entry), "model.step");
 }
 
-/** Calls a model's `constrainsState`. The deprecated alias `tells` takes precedence. */
+/** Calls a model's `constrainsState`. */
 export function constrainsState<State>(
   model: SequentialModel<State>,
   entry: HistoryEntry,
 ): boolean {
-  const result = model.tells?.(entry) ?? model.constrainsState?.(entry);
+  const result = model.constrainsState?.(entry);
   return requireSync(result, "model.constrainsState") ?? false;
 }
 
-/** Calls a model's `isReadOnly`. The deprecated alias `looks` takes precedence. */
+/** Calls a model's `isReadOnly`. */
 export function isReadOnly<State>(
   model: SequentialModel<State>,
   entry: HistoryEntry,
 ): boolean {
-  const result = model.looks?.(entry) ?? model.isReadOnly?.(entry);
+  const result = model.isReadOnly?.(entry);
   return requireSync(result, "model.isReadOnly") ?? false;
 }

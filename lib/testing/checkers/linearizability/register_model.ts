@@ -40,14 +40,6 @@ export const registerModel: SequentialModel<unknown> = {
   },
 };
 
-// Define the deprecated aliases as non-enumerable. They take precedence over the
-// current names, so if `{ ...registerModel, isReadOnly }` copied them, the override
-// would have no effect.
-Object.defineProperties(registerModel, {
-  tells: { value: registerModel.constrainsState },
-  looks: { value: registerModel.isReadOnly },
-});
-
 /**
  * The register model of Knossos, Maelstrom's linearizability checker. Reads that
  * return `null` are compatible with every state. The model has no `constrainsState`,

@@ -41,9 +41,9 @@ export interface NodeSnapshot {
   state: "up" | "slow" | "paused" | "down";
   /**
    * Whether the node has answered its set-up requests, such as `init`, since
-   * its process started. Always present: it is optional only for compatibility.
+   * its process started.
    */
-  ready?: boolean;
+  ready: boolean;
   /** The number of times the node's process has started. */
   incarnation: number;
   /**
