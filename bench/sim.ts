@@ -10,12 +10,12 @@ import {
   FAULT_KINDS,
   type FaultKind,
   linKvWorkload,
-  Playback,
   raftChecks,
   Simulation,
   type SimulationOptions,
   type Workload,
 } from "../lib/testing/sim/mod.ts";
+import { Playback } from "../playground/worker/playback.ts";
 
 const OPERATIONS = 100_000;
 const HOUR_MS = 3_600_000;

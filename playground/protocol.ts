@@ -2,8 +2,8 @@
 import type {
   Intervention,
   InterventionAction,
-  LinkedRun,
 } from "../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../lib/testing/sim/link.ts";
 import type { Failure } from "./failure.ts";
 import type { Frame } from "./frame.ts";
 import type { MessageDetails, PanelQuery, Panels } from "./panels.ts";

@@ -2,7 +2,7 @@
  * The workloads that the playground offers, and the default options of its
  * simulated runs.
  */
-import type { LinkedOptions, LinkedRun } from "../lib/testing/sim/mod.ts";
+import type { LinkedOptions, LinkedRun } from "../lib/testing/sim/link.ts";
 
 /** The workloads whose nodes replicate by Raft. */
 export const REPLICATED: readonly string[] = [

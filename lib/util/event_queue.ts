@@ -11,7 +11,7 @@ interface ScheduledEvent extends HeapEntry {
  *
  * @example
  * ```ts
- * import { EventQueue } from "@gyre/node/sim";
+ * import { EventQueue } from "./event_queue.ts";
  * import { assertEquals } from "@std/assert";
  *
  * const queue = new EventQueue();

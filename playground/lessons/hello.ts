@@ -1,5 +1,5 @@
 /** The runs of the first lessons, in which nodes say hello to each other. They have no clients, which would distract. */
-import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { createRun } from "../runs.ts";
 
 /**

@@ -3,10 +3,8 @@
  * lessons. A lesson asks the user to guess an outcome, and then to change a
  * simulated run until the picture shows the answer.
  */
-import type {
-  InterventionAction,
-  LinkedRun,
-} from "../../lib/testing/sim/mod.ts";
+import type { InterventionAction } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import type { Flying, Frame, NodeCounts, NodeView } from "../frame.ts";
 import { isNodeId } from "../ids.ts";
 import type { Panels } from "../panels.ts";

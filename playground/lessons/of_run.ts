@@ -1,5 +1,5 @@
 /** Finds the lesson that a run belongs to. */
-import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { canonical } from "../../lib/util/canonical.ts";
 import type { Lesson } from "./lesson.ts";
 import { LESSONS } from "./mod.ts";

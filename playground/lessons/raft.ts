@@ -1,5 +1,5 @@
 /** The setup that the lessons about Raft share. */
-import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { type Choices, createRun, TEXTBOOK } from "../runs.ts";
 
 /** Creates a run of `lin-kv` with Raft. */

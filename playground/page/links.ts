@@ -3,8 +3,12 @@
  * current run and moment.
  */
 import { computed } from "@preact/signals";
-import { decodeLink, encodeLink } from "../../lib/testing/sim/link.ts";
-import type { Intervention, LinkedRun } from "../../lib/testing/sim/mod.ts";
+import {
+  decodeLink,
+  encodeLink,
+  type LinkedRun,
+} from "../../lib/testing/sim/link.ts";
+import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import { findLessonOfRun } from "../lessons/of_run.ts";
 import { pointOf } from "../protocol.ts";
 import { formatLinkView, type LinkView, parseLinkView } from "./link_view.ts";

@@ -6,7 +6,8 @@
  * it, such as crashes.
  */
 import { computed, signal } from "@preact/signals";
-import type { Intervention, LinkedRun } from "../../lib/testing/sim/mod.ts";
+import type { Intervention } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import type { Failure } from "../failure.ts";
 import type { Broken, Frame } from "../frame.ts";
 import type { Lesson } from "../lessons/lesson.ts";

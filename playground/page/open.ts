@@ -2,7 +2,7 @@
  * Starts the page with the run in its address or, if there is none, with the
  * start page.
  */
-import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { errorMessage } from "../../lib/util/describe_error.ts";
 import type { Broken } from "../frame.ts";
 import type { Lesson } from "../lessons/lesson.ts";

@@ -3,7 +3,7 @@
  * workload, so that opening a lesson or another workload doesn't lose them.
  */
 import { effect } from "@preact/signals";
-import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { baseWorkload } from "../runs.ts";
 import { ownLesson } from "./links.ts";
 import { lesson, settings } from "./model.ts";

@@ -4,7 +4,7 @@
  * on the user's changes.
  */
 import { computed, signal } from "@preact/signals";
-import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { findLeader } from "../lessons/lesson.ts";
 import { FIRST_TERM } from "../lessons/raft.ts";
 import { isReplicated, RAFT_DEMO } from "../runs.ts";

@@ -4,7 +4,7 @@
  */
 import { isClient } from "../../lib/testing/causes/messages/message.ts";
 import { isSetUpClient } from "../../lib/testing/maelstrom/clients.ts";
-import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import type { Frame, NodeState, NodeView } from "../frame.ts";
 import { type LogLine, MAX_LOG_LINES } from "../log_line.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";

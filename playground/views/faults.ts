@@ -1,5 +1,5 @@
 /** The random faults of a run. */
-import type { LinkedOptions } from "../../lib/testing/sim/mod.ts";
+import type { LinkedOptions } from "../../lib/testing/sim/link.ts";
 import type { FaultKind } from "../../lib/testing/trace/fault.ts";
 
 /**

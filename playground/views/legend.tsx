@@ -4,7 +4,7 @@
  */
 import type { VNode } from "preact";
 import { useRef } from "preact/hooks";
-import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { NodeView } from "../frame.ts";
 import { busy, panels, recipe, textFrame, types } from "../page/model.ts";

@@ -1,5 +1,6 @@
 /** Runs the code in the editor. */
-import type { Intervention, LinkedRun } from "../../lib/testing/sim/mod.ts";
+import type { Intervention } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { file } from "../page/files.ts";
 import { isDone, isRepeating, repeated, showLesson } from "../page/lesson.ts";
 import {

@@ -1,7 +1,7 @@
 /** The drawer with the settings of a new run. */
 import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
-import type { LinkedOptions, LinkedRun } from "../../lib/testing/sim/mod.ts";
+import type { LinkedOptions, LinkedRun } from "../../lib/testing/sim/link.ts";
 import {
   allFiles,
   type File,

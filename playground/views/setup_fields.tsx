@@ -1,7 +1,8 @@
 /** The fields for the options of a new run. */
 import type { VNode } from "preact";
 import { SIMULATION_DEFAULTS } from "../../lib/testing/sim/options.ts";
-import type { Latency, LinkedOptions } from "../../lib/testing/sim/mod.ts";
+import type { Latency } from "../../lib/testing/sim/mod.ts";
+import type { LinkedOptions } from "../../lib/testing/sim/link.ts";
 import { FAULT_KINDS, type FaultKind } from "../../lib/testing/trace/fault.ts";
 import { faultKinds } from "./faults.ts";
 

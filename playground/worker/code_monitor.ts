@@ -1,9 +1,6 @@
 /** Watches a run of the user's code for mistakes. */
-import type {
-  Playback,
-  Snapshot,
-  Workload,
-} from "../../lib/testing/sim/mod.ts";
+import type { Snapshot, Workload } from "../../lib/testing/sim/mod.ts";
+import type { Playback } from "./playback.ts";
 import type { Failure } from "../failure.ts";
 import {
   type Evidence,

@@ -2,7 +2,7 @@
  * Makes a simulated run longer, so that the user can continue it past its end.
  */
 import { planAllFaults } from "../../lib/testing/sim/cluster/fault_plan.ts";
-import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import { SIMULATION_DEFAULTS } from "../../lib/testing/sim/options.ts";
 import { activeUntil } from "../runs.ts";

@@ -2,11 +2,8 @@
  * Finds the "first break" of a run: the first step after which the workload's
  * checker fails.
  */
-import type {
-  Finding,
-  HistoryEntry,
-  Playback,
-} from "../../lib/testing/sim/mod.ts";
+import type { Finding, HistoryEntry } from "../../lib/testing/sim/mod.ts";
+import type { Playback } from "./playback.ts";
 import { explain } from "../../lib/testing/causes/explain.ts";
 import type { Broken } from "../frame.ts";
 import type { Point } from "../protocol.ts";

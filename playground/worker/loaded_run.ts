@@ -5,10 +5,10 @@
 import { resolveWorkload } from "../../lib/testing/maelstrom/workload.ts";
 import type {
   InterventionAction,
-  LinkedRun,
   SimulationOptions,
   Snapshot,
 } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import type { Frame } from "../frame.ts";
 import { earliestEndMs, isReplicated } from "../runs.ts";

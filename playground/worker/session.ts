@@ -1,9 +1,6 @@
 /** Answers the page's calls by running a simulation. */
-import type {
-  Facts,
-  InterventionAction,
-  LinkedRun,
-} from "../../lib/testing/sim/mod.ts";
+import type { Facts, InterventionAction } from "../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import type { Frame } from "../frame.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";
 import type { Intervened, Point, Session } from "../protocol.ts";

@@ -7,11 +7,11 @@
  */
 import { nextMacrotask } from "../../lib/testing/unit/macrotask.ts";
 import {
-  Playback,
   Simulation,
   type SimulationOptions,
   type Snapshot,
 } from "../../lib/testing/sim/mod.ts";
+import { Playback } from "./playback.ts";
 import type { Point } from "../protocol.ts";
 import { restartLoopTimer } from "./loop_guard.ts";
 import type { OwnConsole } from "./own_console.ts";

@@ -33,7 +33,7 @@ function blocksOf(path: string) {
 
 /** Returns the part of the README that a reader sees without scrolling. */
 function firstScreen(): string {
-  return readFromRoot("README.md").split("\n").slice(0, 20).join("\n");
+  return readFromRoot("README.md").split("\n").slice(0, 24).join("\n");
 }
 
 /** Hides the figures that differ between runs. */
@@ -130,10 +130,8 @@ test({
   },
 });
 
-test("the README's first 66 lines show the reaper, and a tour that starts there and has the stated length", () => {
+test("the README shows the reaper's log, and then a tour that starts there and has at most 850 lines", () => {
   const [start = ""] = readFromRoot("README.md").split("\n## Testing");
-  assert(start.trimEnd().split("\n").length <= 66);
-  assert(start.includes("](docs/reaper.png)"));
   assert(start.includes("reaped 1 expired callback"));
   const [tour, stated] = /about (\d+) lines in all.*/s.exec(start)!;
   const links = [...tour.matchAll(/\[(?:`(\w+)`|.*?)\]\((.*?)\)/g)];
@@ -147,6 +145,30 @@ test("the README's first 66 lines show the reaper, and a tour that starts there 
     "it skips the node's creation",
   );
   assert(Math.abs(length - Number(stated)) <= 20, `it has ${length} lines`);
+  assert(length <= 850, `it has ${length} lines`);
+});
+
+test("the README and the architecture page state the sizes of the node, the library and the tools", () => {
+  const linesIn = (...folders: string[]) =>
+    folders.flatMap((folder) =>
+      filesLike(/(?<!embedded)\.ts$/, `lib/${folder}/`)
+    )
+      .map(readFromRoot).join("").split("\n").length;
+  const sizes = [
+    linesIn("core", "util"),
+    linesIn("protocols"),
+    linesIn("testing", "tools", "commands"),
+  ];
+  for (const page of ["README.md", "docs/development/architecture.md"]) {
+    const stated = [...readFromRoot(page).matchAll(/\(([\d,]+)\s+lines\)/g)]
+      .map(([, figure]) => Number(figure!.replace(",", "")));
+    const isClose = (size: number, index: number) =>
+      Math.abs(size / stated[index]! - 1) < 0.15;
+    assert(
+      sizes.every(isClose),
+      `${page}: they have ${sizes.join(", ")} lines`,
+    );
+  }
 });
 
 /** Returns a function or method, with its doc comment if it has one. */
@@ -174,13 +196,14 @@ test("the node of docs/reaper.md answers null when its RPC times out, and keeps 
   assertEquals([type, value, tested.node.pendingCount], ["ask_ok", null, 0]);
 });
 
-test("the README starts with Gyre, and has the exercise and its two commands on the first screen", () => {
+test("the README starts with Gyre, and its first screen has the exercise, the two commands and the reaper at work", () => {
   const lines = readFromRoot("README.md").split("\n");
   assert(lines[2]!.startsWith("Gyre is "));
   const screen = firstScreen();
   assertStringIncludes(screen, "exercise");
   assert(screen.includes(`${NPX} task demo`));
   assert(screen.includes(`${NPX} task test`));
+  assertStringIncludes(screen, "](docs/reaper.png)");
 });
 
 test("the page on Raft shows the gallery's real failure", () => {

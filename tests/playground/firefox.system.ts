@@ -1,6 +1,7 @@
 /** The playground's main paths in Firefox. `BROWSER=firefox deno task verify playground` runs all tests there. */
 import { pathToFileURL } from "node:url";
-import { encodeLink, FAULT_KINDS } from "../../lib/testing/sim/mod.ts";
+import { FAULT_KINDS } from "../../lib/testing/sim/mod.ts";
+import { encodeLink } from "../../lib/testing/sim/link.ts";
 import { LESSONS } from "../../playground/lessons/mod.ts";
 import { createRun } from "../../playground/runs.ts";
 import { build } from "../../scripts/playground/build.ts";

@@ -3,12 +3,12 @@ import { assertEquals } from "@std/assert";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only who needs a browser downloads it
 import type { Browser, Locator, Page } from "npm:playwright-core@1.64.1";
 import { isFirefox } from "../support/browser.ts";
+import { Simulation } from "../../lib/testing/sim/mod.ts";
 import {
   decodeLink,
   encodeLink,
   type LinkedRun,
-  Simulation,
-} from "../../lib/testing/sim/mod.ts";
+} from "../../lib/testing/sim/link.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import { RAFT_DEMO } from "../../playground/runs.ts";
 

@@ -4,14 +4,13 @@ import { assert, assertEquals } from "@std/assert";
 import { callbacks } from "../../lib/mod.ts";
 import {
   callbacksWorkload,
-  decodeLink,
   diagram,
-  encodeLink,
   type HistoryEntry,
   type InterventionAction,
-  Playback,
   Simulation,
 } from "../../lib/testing/sim/mod.ts";
+import { decodeLink, encodeLink } from "../../lib/testing/sim/link.ts";
+import { Playback } from "../../playground/worker/playback.ts";
 import {
   type Frame,
   MAX_RINGS,

@@ -17,7 +17,6 @@ import {
   replay,
   shrink,
   type SimulationOptions,
-  walk,
   type Workload,
 } from "../../lib/testing/sim/mod.ts";
 import type { AnyNode } from "../../lib/mod.ts";
@@ -160,10 +159,8 @@ Deno.test("explore fails if `start`, `actions`, `state` or `problem` is async", 
   }
 });
 
-Deno.test("walk and replay notice an async `problem`", () => {
+Deno.test("replay notices an async `problem`", () => {
   const start = () => ({ ...SYSTEM, problem: rejecting });
-  const { counterexample } = walk({ start, seed: 1 });
-  assertStringIncludes(counterexample!.problem, refusal("problem"));
   assertThrows(() => replay(start, ["a"]), TypeError, refusal("problem"));
 });
 

@@ -1,6 +1,6 @@
 /** The log names the place in the user's code that an error comes from. */
 import { assert, assertEquals } from "@std/assert";
-import { stderrLog } from "../../lib/core/stdio/mod.ts";
+import { stderrLog } from "../../lib/core/stdio/log.ts";
 import { type AnyNode, ErrorCode, Node, RpcError } from "../../lib/mod.ts";
 
 /** Returns the errors in the log of a node whose handler fails, each with its place. */

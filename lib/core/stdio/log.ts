@@ -43,7 +43,7 @@ const MAX_FLUSH_MS = 1000;
  *
  * @example
  * ```ts
- * import { stderrLog } from "@gyre/node/stdio";
+ * import { stderrLog } from "./log.ts";
  * import { assertEquals } from "@std/assert";
  *
  * const written: string[] = [];

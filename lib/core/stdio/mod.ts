@@ -14,7 +14,6 @@ import { RUN_OPTIONS, type RunOptions, runProgram } from "./run.ts";
 import { connectTo, serveNode } from "./serve.ts";
 
 export type { Input } from "./inbox.ts";
-export { type StderrLog, stderrLog } from "./log.ts";
 export type { Output } from "./outbox.ts";
 export type {
   ProgramOptions,

@@ -22,7 +22,7 @@ const LWW_REPLICA_COUNT = 2;
  *
  * @example
  * ```ts
- * import { LinKv } from "@gyre/node/sim";
+ * import { LinKv } from "./services.ts";
  * import { assertEquals } from "@std/assert";
  *
  * const kv = new LinKv();

@@ -2,7 +2,6 @@
  * Searches the possible orderings of a system's actions for one that leads to a
  * problem. An ordering is called a schedule.
  */
-import { Random } from "../../util/random.ts";
 import { requireSync } from "../../util/require_sync.ts";
 import { warnIfAsync } from "../../util/warn_if_async.ts";
 import { hashState } from "./hash_state.ts";
@@ -232,67 +231,6 @@ class BreadthFirstSearch {
     for (const action of schedule) system.act(action);
     return system;
   }
-}
-
-/** Options of {@linkcode walk}. */
-export interface WalkOptions {
-  /** Creates the system, always in the same state. */
-  start: () => Explorable;
-  /** The seed of the first walk. It is incremented for each subsequent walk. */
-  seed: number;
-  /**
-   * The maximum number of walks.
-   *
-   * @default {1000}
-   */
-  walks?: number;
-  /**
-   * The maximum number of actions per walk. A walk ends sooner if no action is
-   * possible.
-   *
-   * @default {500}
-   */
-  length?: number;
-  /**
-   * The time limit, in ms.
-   *
-   * @default {Infinity}
-   */
-  maxMs?: number;
-}
-
-/**
- * Tries long random schedules. This reaches deeper states than {@linkcode
- * explore}, but is not exhaustive. It looks for a problem after each action, but
- * not in the initial state.
- *
- * @param options The system, and the limits.
- * @returns The number of walks, and the first schedule that leads to a problem,
- * if one was found.
- */
-export function walk(
-  { start, seed, walks = 1000, length = 500, maxMs = Infinity }: WalkOptions,
-): { walks: number; counterexample: Counterexample | undefined } {
-  const startedAtMs = performance.now();
-  for (let walkCount = 0; walkCount < walks; walkCount++) {
-    if (performance.now() - startedAtMs >= maxMs) {
-      return { walks: walkCount, counterexample: undefined };
-    }
-    const random = new Random(seed + walkCount, "walk");
-    const system = create(start);
-    const schedule: string[] = [];
-    while (schedule.length < length) {
-      const actions = system.actions();
-      if (actions.length === 0) break;
-      const action = random.pick(actions);
-      schedule.push(action);
-      const problem = actAndCheck(system, action);
-      if (problem !== undefined) {
-        return { walks: walkCount + 1, counterexample: { schedule, problem } };
-      }
-    }
-  }
-  return { walks, counterexample: undefined };
 }
 
 /**

@@ -151,7 +151,7 @@ const LINKED_BYTES_OPTIONS: Names<NonNullable<LinkedOptions["bytes"]>> = {
  *
  * @example
  * ```ts
- * import { decodeLink, encodeLink } from "@gyre/node/sim";
+ * import { decodeLink, encodeLink } from "./link.ts";
  * import { assertEquals } from "@std/assert";
  *
  * const run = { workload: "echo", options: { seed: 7, nodes: 5 } };

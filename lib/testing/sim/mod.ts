@@ -21,7 +21,6 @@
  *
  * @module
  */
-export { EventQueue } from "../../util/event_queue.ts";
 export type { Body, Message } from "../../core/rpc/message.ts";
 export type {
   AnyNode,
@@ -39,20 +38,17 @@ export type {
 export type { RpcCallback } from "../../core/rpc/pending_rpcs.ts";
 export type { PendingRpcsStats, ReapReport } from "../../core/rpc/rpc_stats.ts";
 export type { Clock } from "../../util/clock.ts";
-export type { InvalidMessageError } from "../../core/rpc/message.ts";
-export type { RpcError, RpcErrorOptions } from "../../util/errors.ts";
+export type { RpcError } from "../../util/errors.ts";
 export { checkCounter } from "../checkers/counter.ts";
 export { checkEcho, type EchoOptions } from "../checkers/echo.ts";
 export type { DataKind } from "../checkers/data_kind.ts";
 export type { ReadOptions } from "../checkers/reads.ts";
 export { checkSet } from "../checkers/set.ts";
-export { checkSucceeded } from "../checkers/succeeded.ts";
 export { checkUniqueIds } from "../checkers/unique_ids.ts";
 export { diagram, diagrams } from "../diagram/diagram.ts";
 export type { Described, DiagramOptions } from "../diagram/options.ts";
 export {
   type BusyFault,
-  describeFault,
   type DriftFault,
   type Fault,
   FAULT_KINDS,
@@ -66,8 +62,6 @@ export {
   type ThrowFault,
   type WallClockFault,
 } from "../trace/fault.ts";
-export { planFaults } from "./cluster/fault_plan.ts";
-export { partitionDrops } from "./cluster/partition_drops.ts";
 export type {
   Finding,
   HistoryEntry,
@@ -93,13 +87,12 @@ export type {
   ProofKind,
   SourceLine,
 } from "../checkers/facts.ts";
-export { type Invariant, INVARIANTS } from "../checkers/oracle_world.ts";
+export { INVARIANTS } from "../checkers/oracle_world.ts";
 export type {
   AskIntervention,
   ClockIntervention,
   Intervention,
   InterventionAction,
-  InterventionKind,
   InterventionOutcome,
   InterventionTime,
   LinkIntervention,
@@ -109,7 +102,6 @@ export type {
   SendIntervention,
   SlowIntervention,
 } from "./cluster/intervention.ts";
-export { INTERVENTION_KINDS } from "./check_intervention.ts";
 export type {
   ActingFault,
   ClientSnapshot,
@@ -139,24 +131,8 @@ export type {
 } from "../checkers/metrics.ts";
 export type { NetworkOptions } from "./cluster/network.ts";
 export type { BytesOptions } from "./cluster/bytes_options.ts";
-export {
-  decodeLink,
-  encodeLink,
-  type LinkedOptions,
-  type LinkedRun,
-} from "./link.ts";
-export { Playback } from "./playback.ts";
-export { canonical } from "../../util/canonical.ts";
 export { type Chooser, Random } from "../../util/random.ts";
-export {
-  LinKv,
-  LinTso,
-  LwwKv,
-  type LwwKvOptions,
-  maelstromServices,
-  SeqKv,
-  type Service,
-} from "../maelstrom/services.ts";
+export { type Service } from "../maelstrom/services.ts";
 export {
   type Topology,
   topology,
@@ -170,8 +146,6 @@ export {
   explore,
   type ExploreOptions,
   replay,
-  walk,
-  type WalkOptions,
 } from "./explore.ts";
 export {
   shrink,
@@ -204,10 +178,7 @@ export {
 } from "../checkers/sometimes.ts";
 export { raftChecks } from "../checkers/raft.ts";
 export { Simulation } from "./simulation.ts";
-export {
-  CONSISTENCY_MODELS,
-  type ConsistencyModel,
-} from "../checkers/consistency.ts";
+export { type ConsistencyModel } from "../checkers/consistency.ts";
 export { checkLogs } from "../checkers/kafka.ts";
 export {
   checkListAppend,

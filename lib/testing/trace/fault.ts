@@ -182,7 +182,7 @@ export const PARTITION_SHAPES: readonly PartitionShape[] = [
  *
  * @example
  * ```ts
- * import { describeFault } from "@gyre/node/sim";
+ * import { describeFault } from "./fault.ts";
  * import { assertEquals } from "@std/assert";
  *
  * const fault = { kind: "partition", at: 0, until: 9, shape: "halves" } as const;

@@ -58,7 +58,6 @@ export type {
   Service,
   SimulatedProcess,
 };
-export { LinKv, LinTso, LwwKv, SeqKv } from "../maelstrom/services.ts";
 export { VirtualClock };
 
 /**

@@ -1,5 +1,5 @@
 /** Replaces the run with another one. */
-import type { LinkedRun } from "../../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../../lib/testing/sim/link.ts";
 import type { Frame } from "../../frame.ts";
 import type { Point } from "../../protocol.ts";
 import { isReplicated, withoutInterventions } from "../../runs.ts";

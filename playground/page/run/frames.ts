@@ -1,5 +1,6 @@
 /** Gets frames from the worker and shows them: loading, seeking, and recovering from failures. */
-import type { Intervention, LinkedRun } from "../../../lib/testing/sim/mod.ts";
+import type { Intervention } from "../../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../../lib/testing/sim/link.ts";
 import type { Frame } from "../../frame.ts";
 import type { Point } from "../../protocol.ts";
 import { compile } from "../editor_module.ts";

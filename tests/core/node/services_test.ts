@@ -5,15 +5,12 @@ import {
   FAULT_KINDS,
   gSetWorkload,
   pnCounterWorkload,
-  SeqKv,
   Simulation,
 } from "../../../lib/testing/sim/mod.ts";
+import { SeqKv } from "../../../lib/testing/maelstrom/services.ts";
 import type { Kv, KvService } from "../../../lib/core/node/kv.ts";
-import {
-  LwwKv,
-  type Service,
-  TestNode,
-} from "../../../lib/testing/unit/mod.ts";
+import { type Service, TestNode } from "../../../lib/testing/unit/mod.ts";
+import { LwwKv } from "../../../lib/testing/maelstrom/services.ts";
 import { byForm } from "../../support/form.ts";
 
 /** Creates a node with a `kv` client, and functions that run its operations. */

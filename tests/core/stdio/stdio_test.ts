@@ -24,8 +24,8 @@ import {
   type Output,
   serve,
   type ServeOptions,
-  stderrLog,
 } from "../../../lib/core/stdio/mod.ts";
+import { stderrLog } from "../../../lib/core/stdio/log.ts";
 
 // deno-lint-ignore no-explicit-any
 type Json = any;

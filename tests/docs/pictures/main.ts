@@ -3,10 +3,10 @@ import {
   diagram,
   type DiagramOptions,
   type Fault,
-  partitionDrops,
   Simulation,
   type SimulationOptions,
 } from "../../../lib/testing/sim/mod.ts";
+import { partitionDrops } from "../../../lib/testing/sim/cluster/partition_drops.ts";
 import type { ReplicaOptions } from "../../../lib/protocols/raft/replica.ts";
 import { oneOf } from "../../../lib/util/usage.ts";
 import { readTask } from "../../../scripts/options.ts";

@@ -1,7 +1,8 @@
 /** A node for process_faults.process_test.ts. Its handlers report settled RPCs, hang, stop the process, leave rejections unhandled, or have a short `replyLimitMs`. */
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { Node, systemClock } from "../../../lib/mod.ts";
-import { serve, stderrLog } from "../../../lib/core/stdio/mod.ts";
+import { serve } from "../../../lib/core/stdio/mod.ts";
+import { stderrLog } from "../../../lib/core/stdio/log.ts";
 
 const DAY_MS = 86_400_000;
 const realNow = performance.now.bind(performance);

@@ -1,7 +1,8 @@
 /** The controls of the lessons, and when each is done. */
 import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
-import { decodeLink, type Intervention } from "../../../lib/testing/sim/mod.ts";
+import { type Intervention } from "../../../lib/testing/sim/mod.ts";
+import { decodeLink } from "../../../lib/testing/sim/link.ts";
 import type { Frame, NodeView } from "../../../playground/frame.ts";
 import { shortHash } from "../../../playground/hash.ts";
 import {

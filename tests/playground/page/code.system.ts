@@ -1,6 +1,6 @@
 /** The user's own code: it is never lost, and its errors and output are shown. */
 import { assert, assertEquals } from "@std/assert";
-import { encodeLink } from "../../../lib/testing/sim/mod.ts";
+import { encodeLink } from "../../../lib/testing/sim/link.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { createRun, RAFT_DEMO } from "../../../playground/runs.ts";
 import { browser, file, inPage } from "../in_page.ts";

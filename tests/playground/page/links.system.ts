@@ -4,7 +4,7 @@ import {
   decodeLink,
   encodeLink,
   type LinkedRun,
-} from "../../../lib/testing/sim/mod.ts";
+} from "../../../lib/testing/sim/link.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { createRun, WORKLOADS } from "../../../playground/runs.ts";
 import { SimulatedSession } from "../../../playground/worker/session.ts";

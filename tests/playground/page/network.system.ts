@@ -1,6 +1,6 @@
 /** Changes to nodes, links and messages in the network. */
 import { assert, assertEquals } from "@std/assert";
-import { encodeLink } from "../../../lib/testing/sim/mod.ts";
+import { encodeLink } from "../../../lib/testing/sim/link.ts";
 import {
   onTheWay,
   type Point,

@@ -1,7 +1,7 @@
 /** Building, serving and opening the playground. */
 import { fileURLToPath } from "node:url";
 import { assert, assertEquals } from "@std/assert";
-import { encodeLink } from "../../../lib/testing/sim/mod.ts";
+import { encodeLink } from "../../../lib/testing/sim/link.ts";
 import { createRun } from "../../../playground/runs.ts";
 import { outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";

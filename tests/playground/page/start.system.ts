@@ -1,6 +1,6 @@
 /** The first impression: the size, what fits where, the start page and the Raft demo. */
 import { assert, assertEquals } from "@std/assert";
-import { encodeLink } from "../../../lib/testing/sim/mod.ts";
+import { encodeLink } from "../../../lib/testing/sim/link.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { RAFT_DEMO } from "../../../playground/runs.ts";
 import { built, inPage } from "../in_page.ts";

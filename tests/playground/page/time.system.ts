@@ -1,6 +1,6 @@
 /** Moving through a run: keys, steps, violations on the time line, and the time after the end. */
 import { assert, assertEquals } from "@std/assert";
-import { encodeLink } from "../../../lib/testing/sim/mod.ts";
+import { encodeLink } from "../../../lib/testing/sim/link.ts";
 import { createRun } from "../../../playground/runs.ts";
 import { browser, file, inPage } from "../in_page.ts";
 import { openPlayground } from "../playground.ts";

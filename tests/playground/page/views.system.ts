@@ -1,6 +1,6 @@
 /** The tabs of the panel. */
 import { assert, assertEquals } from "@std/assert";
-import { encodeLink } from "../../../lib/testing/sim/mod.ts";
+import { encodeLink } from "../../../lib/testing/sim/link.ts";
 import { createRun } from "../../../playground/runs.ts";
 import { inPage } from "../in_page.ts";
 

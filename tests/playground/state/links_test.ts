@@ -1,6 +1,6 @@
 /** Writing the page's address, and opening it. */
 import { assertEquals } from "@std/assert";
-import { encodeLink, type LinkedRun } from "../../../lib/testing/sim/mod.ts";
+import { encodeLink, type LinkedRun } from "../../../lib/testing/sim/link.ts";
 import { leak } from "../../../playground/lessons/leak.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { createRun } from "../../../playground/runs.ts";

@@ -2,7 +2,7 @@
 import "../../support/without_env.ts";
 import { Window } from "happy-dom";
 import { type ComponentType, h, options, render } from "preact";
-import type { LinkedRun } from "../../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../../lib/testing/sim/link.ts";
 import type { Frame } from "../../../playground/frame.ts";
 import type { Panels } from "../../../playground/panels.ts";
 import type { Picture } from "../../../playground/views/paint.ts";

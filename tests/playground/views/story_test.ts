@@ -1,7 +1,8 @@
 /** The sentence above the network, and the lessons. */
 import { assert, assertEquals } from "@std/assert";
 import { h } from "preact";
-import type { Intervention, LinkedRun } from "../../../lib/testing/sim/mod.ts";
+import type { Intervention } from "../../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../../lib/testing/sim/link.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import type { RaftSituation } from "../../../playground/page/raft_demo.ts";
 import type { Notice } from "../../../playground/page/model.ts";

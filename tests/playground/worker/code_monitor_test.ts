@@ -1,6 +1,7 @@
 /** Watching a run of the user's code for mistakes. */
 import { assertEquals } from "@std/assert";
-import type { Playback, Workload } from "../../../lib/testing/sim/mod.ts";
+import type { Workload } from "../../../lib/testing/sim/mod.ts";
+import type { Playback } from "../../../playground/worker/playback.ts";
 import { CodeMonitor } from "../../../playground/worker/code_monitor.ts";
 import { Recorder } from "../../../playground/worker/recorder.ts";
 import { nodeSnapshot, send, snapshot, toTrace } from "./samples.ts";

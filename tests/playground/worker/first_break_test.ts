@@ -1,6 +1,6 @@
 /** The search for the first wrong reply, on a fake playback. */
 import { assert, assertEquals } from "@std/assert";
-import type { Playback } from "../../../lib/testing/sim/mod.ts";
+import type { Playback } from "../../../playground/worker/playback.ts";
 import { goToFirstBreak } from "../../../playground/worker/first_break.ts";
 
 Deno.test("first break: only steps with a reply are checked, and a repeat that never fails ends the search", async () => {

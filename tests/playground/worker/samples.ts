@@ -29,6 +29,7 @@ export function nodeSnapshot(fields: Partial<NodeSnapshot> = {}): NodeSnapshot {
   return {
     id: "n0",
     state: "up",
+    ready: true,
     incarnation: 1,
     unheard: [],
     clockMs: 0,

@@ -11,11 +11,11 @@ import {
   broadcastWorkload,
   FAULT_KINDS,
   gSetWorkload,
-  partitionDrops,
   Simulation,
   type SimulationOptions,
   type Workload,
 } from "../../../lib/testing/sim/mod.ts";
+import { partitionDrops } from "../../../lib/testing/sim/cluster/partition_drops.ts";
 import {
   TestNode,
   type TestNodeOptions,

@@ -41,6 +41,7 @@ Deno.test("journal contents: a node would start as a follower, with its snapshot
     founders: FOUNDERS,
     cluster: undefined,
     hasJournal: true,
+    hasData: true,
     log: { members: FOUNDERS, lastTerm: 2, lastIndex: 2 },
     isMember: true,
     role: "follower",

@@ -6,12 +6,12 @@ import {
   type FaultKind,
   gCounterWorkload,
   gSetWorkload,
-  partitionDrops,
   pnCounterWorkload,
   Simulation,
   uniqueIdsWorkload,
   type Workload,
 } from "../../../lib/testing/sim/mod.ts";
+import { partitionDrops } from "../../../lib/testing/sim/cluster/partition_drops.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 import { broadcast } from "../../../lib/protocols/solutions/broadcast.ts";
 import { gCounter } from "../../../lib/protocols/solutions/g_counter.ts";

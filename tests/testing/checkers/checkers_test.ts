@@ -11,13 +11,13 @@ import {
   checkEcho,
   checkRegisters,
   checkSet,
-  checkSucceeded,
   checkUniqueIds,
   gSetWorkload,
   type HistoryEntry,
   isLinearizable,
   registerModel,
 } from "../../../lib/testing/sim/mod.ts";
+import { checkSucceeded } from "../../../lib/testing/checkers/succeeded.ts";
 
 let next = 0;
 

@@ -4,7 +4,6 @@ import { txnListAppend, txnRwRegister } from "../../../lib/mod.ts";
 import {
   checkListAppend,
   checkTransactions,
-  CONSISTENCY_MODELS,
   type ConsistencyModel,
   type HistoryEntry,
   Simulation,
@@ -12,6 +11,7 @@ import {
   txnListAppendWorkload,
   txnRwRegisterWorkload,
 } from "../../../lib/testing/sim/mod.ts";
+import { CONSISTENCY_MODELS } from "../../../lib/testing/checkers/consistency.ts";
 
 type Txn = [f: string, key: string, value: unknown][];
 

@@ -9,7 +9,6 @@ import {
   checkLogs,
   checkRegisters,
   checkSet,
-  checkSucceeded,
   checkTransactions,
   checkUniqueIds,
   echoWorkload,
@@ -19,6 +18,7 @@ import {
   Simulation,
   type SimulationOptions,
 } from "../../../lib/testing/sim/mod.ts";
+import { checkSucceeded } from "../../../lib/testing/checkers/succeeded.ts";
 import { historyOf, type Step } from "../../support/checkers/history.ts";
 
 /** Returns the facts of a finding or violation. */

@@ -14,12 +14,12 @@ import {
   callbacksWorkload,
   echoWorkload,
   type FaultKind,
-  type Invariant,
-  type LinkedRun,
   Simulation,
   type SimulationOptions,
   type Violation,
 } from "../../../lib/testing/sim/mod.ts";
+import type { Invariant } from "../../../lib/testing/checkers/oracle_world.ts";
+import type { LinkedRun } from "../../../lib/testing/sim/link.ts";
 import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
 
 async function firstViolation(

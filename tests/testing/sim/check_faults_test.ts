@@ -1,9 +1,6 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import {
-  FAULT_KINDS,
-  planFaults,
-  Random,
-} from "../../../lib/testing/sim/mod.ts";
+import { FAULT_KINDS, Random } from "../../../lib/testing/sim/mod.ts";
+import { planFaults } from "../../../lib/testing/sim/cluster/fault_plan.ts";
 import { errorFor } from "../../support/sim/small_run.ts";
 
 const PAUSE = { kind: "pause", node: "n0", at: 0, until: 0 };

@@ -4,8 +4,8 @@ import {
   explore,
   Random,
   replay,
-  walk,
 } from "../../../lib/testing/sim/mod.ts";
+import { walk } from "./explore/walk.ts";
 
 /** Returns a system that spells words of up to three letters, one of which is a problem. */
 function speller(badWord?: string, words: string[] = []): () => Explorable {

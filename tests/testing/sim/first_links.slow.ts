@@ -18,12 +18,11 @@ import "../../support/without_env.ts";
 import { assert, assertEquals } from "@std/assert";
 import * as gyre from "../../../lib/mod.ts";
 import {
-  decodeLink,
-  type LinkedRun,
   Simulation,
   type SimulationOptions,
   type SimulationResult,
 } from "../../../lib/testing/sim/mod.ts";
+import { decodeLink, type LinkedRun } from "../../../lib/testing/sim/link.ts";
 import { strip } from "../../../playground/editor/strip.ts";
 import {
   findLessonOfRun,

@@ -3,12 +3,11 @@
  * runs cover the variants that a seed or a link can choose.
  */
 import { assertEquals } from "@std/assert";
-import {
-  FAULT_KINDS,
-  type LinkedOptions,
-  type LinkedRun,
-  Simulation,
-} from "../../../lib/testing/sim/mod.ts";
+import { FAULT_KINDS, Simulation } from "../../../lib/testing/sim/mod.ts";
+import type {
+  LinkedOptions,
+  LinkedRun,
+} from "../../../lib/testing/sim/link.ts";
 import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
 
 const SHORT = {

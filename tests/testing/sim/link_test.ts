@@ -1,13 +1,12 @@
 /** Links that contain a run. */
 import { assert, assertEquals, assertRejects } from "@std/assert";
+import { FAULT_KINDS, Simulation } from "../../../lib/testing/sim/mod.ts";
 import {
   decodeLink,
   encodeLink,
-  FAULT_KINDS,
   type LinkedRun,
-  Playback,
-  Simulation,
-} from "../../../lib/testing/sim/mod.ts";
+} from "../../../lib/testing/sim/link.ts";
+import { Playback } from "../../../playground/worker/playback.ts";
 import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
 import { SCENARIOS } from "../../../lib/testing/sim/scenarios/scenarios.ts";
 import { plan, planReplay } from "../../../lib/tools/search/nodes/plan.ts";

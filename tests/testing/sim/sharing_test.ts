@@ -6,8 +6,6 @@ import {
   type HistoryEntry,
   type Intervention,
   isLinearizable,
-  maelstromServices,
-  Playback,
   Random,
   shrink,
   type ShrinkOptions,
@@ -15,6 +13,7 @@ import {
   type SimulationOptions,
   type Workload,
 } from "../../../lib/testing/sim/mod.ts";
+import { maelstromServices } from "../../../lib/testing/maelstrom/services.ts";
 import {
   assertNothingShared,
   type Caller,
@@ -179,33 +178,6 @@ Deno.test("a check may change its map of nodes without affecting other checks", 
     ],
   }).run();
   assertEquals(reasons, []);
-});
-
-Deno.test("a playback replays the same run if its caller changes the options and log entries", async () => {
-  await assertNothingShared(async (caller) => {
-    const playback = new Playback(caller.holds(createOptions(1, caller)));
-    await playback.goTo({ atMs: 400 });
-    caller.holds(playback.interventions);
-    caller.movesOn();
-    await playback.goTo({ atMs: 350 });
-    return [playback.simulation.snapshot(), playback.trace, playback.log];
-  });
-});
-
-Deno.test("a playback reports each line once, even if its caller empties `trace` and `log`", async () => {
-  await assertNothingShared(async (caller) => {
-    const lines: string[] = [];
-    const playback = new Playback({
-      ...SMALL_RUN,
-      onTrace: (line) => lines.push(line),
-      onLog: ({ text }) => lines.push(text),
-    });
-    await playback.goTo({ atMs: 900 });
-    caller.holds([playback.trace, playback.log]);
-    caller.movesOn();
-    await playback.goTo({ atMs: 800 });
-    return lines;
-  });
 });
 
 Deno.test("shrink finds the same run if its caller changes the options and each candidate", async () => {

@@ -16,9 +16,7 @@ import {
   FAULT_KINDS,
   linKvWorkload,
   type LogEntry,
-  partitionDrops,
   Random,
-  SeqKv,
   shrink,
   Simulation,
   type SimulationOptions,
@@ -26,6 +24,8 @@ import {
   TOPOLOGY_SHAPES,
   type Workload,
 } from "../../../lib/testing/sim/mod.ts";
+import { partitionDrops } from "../../../lib/testing/sim/cluster/partition_drops.ts";
+import { SeqKv } from "../../../lib/testing/maelstrom/services.ts";
 import { nextEventLoopTurn } from "../../../lib/testing/unit/macrotask.ts";
 import { drawLatencyUs } from "../../../lib/testing/maelstrom/latency.ts";
 import { SCENARIOS } from "../../../lib/testing/sim/scenarios/scenarios.ts";

@@ -17,11 +17,11 @@ import {
   type Intervention,
   type InterventionAction,
   linKvWorkload,
-  Playback,
   type SimulatedProcess,
   Simulation,
   type SimulationOptions,
 } from "../../../lib/testing/sim/mod.ts";
+import { Playback } from "../../../playground/worker/playback.ts";
 import { SCENARIOS } from "../../../lib/testing/sim/scenarios/scenarios.ts";
 import { byForm, everyNth } from "../../support/form.ts";
 
@@ -761,7 +761,7 @@ Deno.test("Playback.goTo restores the same state and trace in any order", async 
   }
   while (await playback.prepare(5));
   for (const step of [199, 198, 197]) {
-    await playback.stepBack();
+    await playback.goTo({ step });
     assertEquals(playback.simulation.steps, step);
   }
   await playback.goTo({ step: 400 });
@@ -810,7 +810,7 @@ Deno.test("after Playback.prepare, a step back repeats at most 500 steps, also a
   assertEquals(playback.log.length, logged.length);
 });
 
-Deno.test("an intervention in the past discards the later trace, and setInterventions reruns it", async () => {
+Deno.test("an intervention in the past discards the later trace", async () => {
   const playback = new Playback(CALM);
   await playback.goTo({ atMs: 4000 });
   await playback.intervene({ kind: "pause", node: "n2" });
@@ -830,12 +830,8 @@ Deno.test("an intervention in the past discards the later trace, and setInterven
     ["crash", "pause"],
   );
   await playback.goTo({ atMs: 6000 });
-  const states = () =>
-    playback.simulation.snapshot().nodes.map(({ state }) => state);
-  assertEquals(states(), ["up", "down", "paused"]);
-  await playback.setInterventions(playback.interventions.slice(1));
-  assertEquals(playback.simulation.nowMs, 6000);
-  assertEquals(states(), ["up", "up", "paused"]);
+  const { nodes } = playback.simulation.snapshot();
+  assertEquals(nodes.map(({ state }) => state), ["up", "down", "paused"]);
   await playback.goTo({});
   const { interventions } = playback;
   const { hash } = await new Simulation({ ...CALM, interventions }).run();

@@ -5,11 +5,8 @@ import {
   assertStringIncludes,
   assertThrows,
 } from "@std/assert";
-import {
-  LinKv,
-  TestNode,
-  VirtualClock,
-} from "../../../lib/testing/unit/mod.ts";
+import { TestNode, VirtualClock } from "../../../lib/testing/unit/mod.ts";
+import { LinKv } from "../../../lib/testing/maelstrom/services.ts";
 
 Deno.test("TestNode: services reply to RPCs of async handlers", async () => {
   const test = new TestNode((node) => {

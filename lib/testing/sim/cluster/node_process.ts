@@ -164,10 +164,10 @@ export class NodeProcess implements ObservedProcess {
   }
 
   /**
-   * Returns the node's state. The caller adds `unheard`, the senders that are
-   * cut off from the node, because a process doesn't know about partitions.
+   * Returns the node's state. The caller adds `ready` and `unheard`, because a
+   * process knows neither its set-up requests nor the partitions.
    */
-  snapshot(): Omit<NodeSnapshot, "unheard"> {
+  snapshot(): Omit<NodeSnapshot, "ready" | "unheard"> {
     return {
       id: this.id,
       state: this.#state,

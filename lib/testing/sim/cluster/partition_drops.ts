@@ -12,7 +12,7 @@ export function majoritySize(nodeCount: number): number {
  *
  * @example
  * ```ts
- * import { partitionDrops } from "@gyre/node/sim";
+ * import { partitionDrops } from "./partition_drops.ts";
  * import { assertEquals } from "@std/assert";
  *
  * assertEquals(partitionDrops("single", ["n0", "n1", "n2"]), {

@@ -2,12 +2,8 @@
  * Turns a decoded link, such as one from the playground, into the options of a
  * simulation.
  */
-import {
-  type LinkedRun,
-  Random,
-  type SimulationOptions,
-  type Workload,
-} from "../mod.ts";
+import { Random, type SimulationOptions, type Workload } from "../mod.ts";
+import type { LinkedRun } from "../link.ts";
 import { callbacks } from "../../../protocols/solutions/callbacks.ts";
 import { memoized } from "../../../util/memoized.ts";
 import { usesClient } from "../../maelstrom/workload.ts";

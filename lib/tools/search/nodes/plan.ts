@@ -4,13 +4,13 @@
  */
 import { NODE_DEFAULTS } from "../../../core/node/options.ts";
 import {
-  decodeLink,
   type FaultKind,
   Simulation,
   type SimulationOptions,
   TOPOLOGY_SHAPES,
   type TopologyShape,
 } from "../../../testing/sim/mod.ts";
+import { decodeLink } from "../../../testing/sim/link.ts";
 import {
   toSimulationOptions,
   withFewerKinds,

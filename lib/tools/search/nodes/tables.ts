@@ -10,7 +10,6 @@ import {
 } from "../../../testing/checkers/metrics.ts";
 import { resolveWorkload } from "../../../testing/maelstrom/workload.ts";
 import {
-  describeFault,
   type Fault,
   type FaultKind,
   type LatencySummary,
@@ -20,6 +19,7 @@ import {
   SOMETIMES,
   type Sometimes,
 } from "../../../testing/sim/mod.ts";
+import { describeFault } from "../../../testing/trace/fault.ts";
 import { countOperations } from "../../../testing/sim/shrink.ts";
 import { alignColumns } from "../../../util/columns.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";

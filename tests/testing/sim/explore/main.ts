@@ -4,8 +4,8 @@ import {
   type Counterexample,
   explore,
   replay,
-  walk,
 } from "../../../../lib/testing/sim/mod.ts";
+import { walk } from "./walk.ts";
 import { type World, WORLDS } from "./worlds.ts";
 import { didYouMean } from "../../../../lib/util/suggest.ts";
 import { numberIn } from "../../../../lib/util/usage.ts";

@@ -2,10 +2,10 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import { callbacks } from "../../../../lib/protocols/solutions/callbacks.ts";
 import {
   echoWorkload,
-  type LinkedRun,
   Random,
   type Workload,
 } from "../../../../lib/testing/sim/mod.ts";
+import type { LinkedRun } from "../../../../lib/testing/sim/link.ts";
 import {
   toSimulationOptions,
   withFewerKinds,

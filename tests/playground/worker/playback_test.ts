@@ -1,5 +1,6 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { type LogEntry, Playback } from "../../../lib/testing/sim/mod.ts";
+import { type LogEntry } from "../../../lib/testing/sim/mod.ts";
+import { Playback } from "../../../playground/worker/playback.ts";
 import { SMALL_RUN } from "../../support/sim/small_run.ts";
 
 const PAUSE = { kind: "pause", node: "n0" } as const;
@@ -29,7 +30,6 @@ function setUp() {
 
 Deno.test("Playback: reruns only to go back, and reports each line once", async () => {
   const { playback, seen } = setUp();
-  await playback.stepBack();
   await playback.goTo({ atMs: 150 });
   const { steps } = playback.simulation;
   const { trace, log } = structuredClone(seen);
@@ -38,7 +38,7 @@ Deno.test("Playback: reruns only to go back, and reports each line once", async 
     1,
     playback.simulation.snapshot().events,
   ]);
-  await playback.stepBack();
+  await playback.goTo({ step: steps - 1 });
   assertEquals([seen.starts, playback.simulation.steps], [2, steps - 1]);
   await playback.goTo({ atMs: 10 });
   assertEquals(playback.simulation.nowMs, 10);
@@ -84,17 +84,6 @@ Deno.test("Playback: a checkpoint trails by 250 to 500 steps, and learns of inte
   assertEquals([seen.starts, playback.interventions], [2, [intervention]]);
 });
 
-Deno.test("Playback: `setInterventions` reruns to the same time, with a new trace and log", async () => {
-  const { playback } = setUp();
-  await playback.goTo({ atMs: 150 });
-  await playback.setInterventions([{ kind: "cut", src: "c1", dest: "n0" }]);
-  const { nowMs, events } = playback.simulation.snapshot();
-  assertEquals([nowMs, playback.trace.length], [150, events]);
-  assertEquals(playback.log.map(({ text }) => text), [
-    "initialized as n0 of n0",
-  ]);
-});
-
 Deno.test("Playback: starts with the interventions of its options", async () => {
   const playback = new Playback({
     ...SMALL_RUN,
@@ -104,17 +93,12 @@ Deno.test("Playback: starts with the interventions of its options", async () => 
   assertEquals(playback.simulation.snapshot().nodes[0]?.state, "paused");
 });
 
-Deno.test("Playback: uses no checkpoint that is too late, or has other interventions", async () => {
+Deno.test("Playback: uses no checkpoint that is too late", async () => {
   const { playback } = setUp();
   await playback.goTo({ step: 500 });
   await playback.prepare(Infinity);
   await playback.goTo({ step: 249 });
   assertEquals(playback.simulation.steps, 249);
-  await playback.goTo({ step: 251 });
-  await playback.prepare(Infinity);
-  await playback.setInterventions([PAUSE]);
-  await playback.stepBack();
-  assertEquals(playback.interventions, [PAUSE]);
 });
 
 Deno.test("Playback: a rejected intervention restores a long future", async () => {

@@ -1,17 +1,15 @@
 /** A simulation that can go back in time. */
-import { copyData } from "../../util/copy_data.ts";
-import { checkRunLimit } from "./check_options.ts";
-import {
-  copyOptions,
-  type LogEntry,
-  type RunLimit,
-  type SimulationOptions,
-} from "./options.ts";
-import { Simulation } from "./simulation.ts";
+import { checkRunLimit } from "../../lib/testing/sim/check_options.ts";
+import type {
+  LogEntry,
+  RunLimit,
+  SimulationOptions,
+} from "../../lib/testing/sim/options.ts";
+import { Simulation } from "../../lib/testing/sim/simulation.ts";
 import type {
   Intervention,
   InterventionAction,
-} from "./cluster/intervention.ts";
+} from "../../lib/testing/sim/cluster/intervention.ts";
 
 /**
  * The distance, in steps, by which each checkpoint trails the current step. A
@@ -37,28 +35,6 @@ interface Replay {
  * the beginning, or from a checkpoint created by {@linkcode Playback.prepare}.
  *
  * Await each promise before the next call.
- *
- * @example
- * ```ts
- * import { echo } from "@gyre/node";
- * import { echoWorkload, Playback } from "@gyre/node/sim";
- * import { assertEquals } from "@std/assert";
- *
- * const playback = new Playback({
- *   seed: 1,
- *   setUp: echo,
- *   workload: echoWorkload,
- * });
- * await playback.goTo({ step: 100 });
- * const earlier = playback.simulation.snapshot();
- * await playback.goTo({ atMs: 9000 });
- * await playback.goTo({ step: 100 });
- * assertEquals(playback.simulation.snapshot(), earlier);
- *
- * await playback.intervene({ kind: "crash", node: "n1" });
- * await playback.goTo({ step: 120 });
- * assertEquals(playback.simulation.snapshot().nodes[1]!.state, "down");
- * ```
  */
 export class Playback {
   readonly #options: SimulationOptions;
@@ -67,8 +43,6 @@ export class Playback {
   #checkpoints: Replay[] = [];
   readonly #trace: string[] = [];
   readonly #log: LogEntry[] = [];
-  /** The lines recorded so far. The lists can't tell, because the user may change them. */
-  #recorded: LineCounts = { trace: 0, log: 0 };
 
   /**
    * Creates a playback at the start of the run.
@@ -79,7 +53,7 @@ export class Playback {
    * @throws {RangeError} An option is out of range.
    */
   constructor(options: SimulationOptions) {
-    this.#options = copyOptions(options);
+    this.#options = options;
     this.#currentReplay = this.#createReplay(options.interventions ?? []);
   }
 
@@ -133,15 +107,6 @@ export class Playback {
   }
 
   /**
-   * Goes one step back, or does nothing at the start. This may replay the whole
-   * run so far, unless {@linkcode Playback.prepare} has created checkpoints.
-   */
-  async stepBack(): Promise<void> {
-    const { steps } = this.simulation;
-    if (steps > 0) await this.goTo({ step: steps - 1 });
-  }
-
-  /**
    * Changes the run at the current step. Later events are discarded. Later
    * interventions remain planned.
    *
@@ -155,15 +120,12 @@ export class Playback {
     // Restore it if the intervention is rejected.
     const laterTrace = this.#trace.splice(this.#currentReplay.emitted.trace);
     const laterLog = this.#log.splice(this.#currentReplay.emitted.log);
-    const recorded = this.#recorded;
-    this.#recorded = { ...this.#currentReplay.emitted };
     try {
       return await this.simulation.intervene(action);
     } catch (error) {
       // Spreading a long list into `push` would overflow the stack.
       for (const line of laterTrace) this.#trace.push(line);
       for (const entry of laterLog) this.#log.push(entry);
-      this.#recorded = recorded;
       throw error;
     } finally {
       // The checkpoints must replay the same run as the current simulation.
@@ -171,24 +133,6 @@ export class Playback {
         simulation.planInterventions(this.interventions);
       }
     }
-  }
-
-  /**
-   * Replaces all interventions, and runs again up to the current time.
-   *
-   * @throws {TypeError} An intervention has a missing, unknown or malformed field.
-   * @throws {RangeError} A kind or an id is unknown, or a number is out of range.
-   */
-  async setInterventions(
-    interventions: readonly Intervention[],
-  ): Promise<void> {
-    const { nowMs: atMs } = this.simulation;
-    this.#currentReplay = this.#createReplay(interventions);
-    this.#checkpoints = [];
-    this.#trace.length = 0;
-    this.#log.length = 0;
-    this.#recorded = { trace: 0, log: 0 };
-    await this.goTo({ atMs });
   }
 
   /**
@@ -229,16 +173,14 @@ export class Playback {
       interventions,
       onTrace: (line) => {
         emitted.trace++;
-        if (emitted.trace <= this.#recorded.trace) return;
-        this.#recorded.trace++;
+        if (emitted.trace <= this.#trace.length) return;
         this.#trace.push(line);
         onTrace?.(line);
       },
       onLog: (entry) => {
         emitted.log++;
-        if (emitted.log <= this.#recorded.log) return;
-        this.#recorded.log++;
-        this.#log.push(copyData(entry));
+        if (emitted.log <= this.#log.length) return;
+        this.#log.push(entry);
         onLog?.(entry);
       },
     });
