@@ -1,0 +1,30 @@
+/** The parts of `docs.process_test.ts` that need processes of their own. */
+import { assertStringIncludes } from "@std/assert";
+import { fileURLToPath } from "node:url";
+import { test } from "../support/permissions.ts";
+import { Project } from "../support/project.ts";
+import { root } from "../support/root.ts";
+import { SAMPLES } from "../support/samples.ts";
+import { succeed } from "../support/succeed.ts";
+import { writeModules } from "./frozen.ts";
+
+const CONFIG = `--config=${fileURLToPath(new URL("deno.json", root))}`;
+
+test("released docs: the names and examples pass the type check", async () => {
+  await using project = new Project();
+  const names = writeModules(project.dir).keys();
+  await succeed([Deno.execPath(), "check", CONFIG, ...names], project.dir);
+});
+
+test("released docs: the programs for stdin and stdout answer init", async () => {
+  await using project = new Project();
+  writeModules(project.dir);
+  for (const args of [["bank_main.ts"], ["main.ts", "counter"]]) {
+    const output = await succeed(
+      [Deno.execPath(), "run", "-A", CONFIG, ...args],
+      project.dir,
+      SAMPLES[0]!.input,
+    );
+    assertStringIncludes(output, "init_ok");
+  }
+});
