@@ -52,6 +52,10 @@ export const PACKAGES: Checks = {
     isPortable: true,
     coveredBy: "the checks projects and tests-2.7",
   },
+  "released-projects": {
+    does: "the projects that the last release's gyre new has created",
+    full: tests("released/projects.system"),
+  },
   "release": {
     does: "a release's archives, and its trial of dist/gyre; after binary",
     full: tests("scripts/release.system"),
