@@ -2,7 +2,6 @@
 import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { type Intervention } from "../../../lib/testing/sim/mod.ts";
-import { decodeLink } from "../../../lib/testing/sim/link.ts";
 import type { Frame, NodeView } from "../../../playground/frame.ts";
 import { shortHash } from "../../../playground/hash.ts";
 import {
@@ -14,9 +13,6 @@ import {
   findLessonOfRun,
   lessonAppliesTo,
 } from "../../../playground/lessons/of_run.ts";
-import firstLinks from "../../testing/sim/first_links.json" with {
-  type: "json",
-};
 import { countsOf } from "../../../playground/worker/node_view.ts";
 import { canonical } from "../../../lib/util/canonical.ts";
 import {

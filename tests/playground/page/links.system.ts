@@ -1,10 +1,6 @@
 /** Links to runs, and the runs that the form sets up. */
 import { assert, assertEquals } from "@std/assert";
-import {
-  decodeLink,
-  encodeLink,
-  type LinkedRun,
-} from "../../../lib/testing/sim/link.ts";
+import { encodeLink, type LinkedRun } from "../../../lib/testing/sim/link.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { createRun, WORKLOADS } from "../../../playground/runs.ts";
 import { SimulatedSession } from "../../../playground/worker/session.ts";

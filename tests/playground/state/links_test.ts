@@ -4,9 +4,6 @@ import { encodeLink, type LinkedRun } from "../../../lib/testing/sim/link.ts";
 import { leak } from "../../../playground/lessons/leak.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { createRun } from "../../../playground/runs.ts";
-import firstLinks from "../../testing/sim/first_links.json" with {
-  type: "json",
-};
 import { sampleBroken } from "../sample_frames.ts";
 import {
   ECHO,

@@ -100,7 +100,7 @@ test("admission: of two starting launchers, the later one gives way", async () =
   launcher.sent();
   launcher.hear({ ...NEWER_N1, isStarting: true });
   assertEquals(launcher.sent().length, 1);
-  launcher.hear({ ...NEWER_N1, isStarting: true, startedAt: 0, pid: 9 });
+  launcher.hear({ ...NEWER_N1, isStarting: true, startedAt: 0, ownerPid: 9 });
   await assertRejects(() => launcher.started, Error, "process 9");
   launcher.clock.advance(1000);
   assertEquals(launcher.sent(), []);

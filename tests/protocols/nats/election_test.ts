@@ -89,7 +89,7 @@ Deno.test("election: recovery is suggested from the newest journal, by term and 
   assertEquals(suggest(log(1, 9), log(2, 1)), "n2@k");
   assertEquals(suggest(log(1, 1), log(1, 2)), "n2@k");
   assertEquals(suggest(log(1, 1), { ...log(2, 2), hasJournal: false }), "n1@k");
-  assertEquals(suggest(log(0, 0), { log: undefined }), undefined);
+  assertEquals(suggest(log(0, 0), log(0, 0)), undefined);
   assertEquals(suggest(log(1, 1), log(1, 1), log(1, 1)), undefined);
 });
 

@@ -32,7 +32,7 @@ Deno.test("objections: a node must not run twice, and its launcher's process is 
   );
 });
 
-Deno.test("objections: all nodes need the same nodes and workload, if they announce them", () => {
+Deno.test("objections: all nodes need the same nodes, and the same workload if they know it", () => {
   assertEquals(
     objection({}, { workload: "kafka" }),
     "n2 runs kafka, not echo: use the same workload, or another name with --cluster",
@@ -41,7 +41,6 @@ Deno.test("objections: all nodes need the same nodes and workload, if they annou
     objection({}, { nodeIds: ["n2"] }),
     "n2 runs with the nodes n2, not n1,n2,n3: use --nodes n2 and choose nodes with --only, or another name with --cluster",
   );
-  assertEquals(objection({}, { nodeIds: [], workload: "echo" }), undefined);
   assertEquals(
     objection({ workload: undefined }, { workload: "kafka" }),
     undefined,

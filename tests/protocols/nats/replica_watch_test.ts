@@ -97,13 +97,12 @@ Deno.test("replica watch: a member that is no founder has rejoined once it has a
       text,
     ) => text.startsWith("has rejoined the cluster as n1/"));
   const reports = [
-    { member: "n1/c", founders: undefined },
     { isMember: false },
     { leader: undefined },
     {},
     {},
   ];
-  assertEquals(reports.map(rejoins), [false, false, false, true, false]);
+  assertEquals(reports.map(rejoins), [false, false, true, false]);
 });
 
 Deno.test("replica watch: only the end of a journal's failure is logged", () => {

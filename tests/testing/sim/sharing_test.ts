@@ -19,7 +19,7 @@ import {
   type Caller,
 } from "../../support/careless_caller.ts";
 import fc from "../../support/fast_check.ts";
-import { SMALL_RUN, smallRun } from "../../support/sim/small_run.ts";
+import { smallRun } from "../../support/sim/small_run.ts";
 
 const SEEDS = fc.nat();
 

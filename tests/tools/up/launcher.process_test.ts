@@ -302,16 +302,17 @@ test("services: numbers keep their values, and are compared as in Maelstrom", as
 test("ask: the request follows a sign of life, and each kind of silence has its error", async () => {
   using time = timers();
   const asking = async (isAlive: boolean, body = {}) => {
-    const request = () =>
-      isAlive ? Promise.resolve() : Promise.reject(new Error("timeout"));
-    const client = Object.assign(new FakeClient(), { request });
+    const client = new FakeClient();
     const reply = ask(client.connection, SUBJECTS, "n1", {
       type: "read",
       ...body,
     });
     await settle();
-    const sent = client.take().filter(({ text }) => text.includes("read"));
-    const requests = sent.map(({ subject, text }) => ({
+    const [ping] = client.take();
+    const asker = SUBJECTS.parse(ping!.subject).src;
+    if (isAlive) client.deliver(`gyre.${asker}.n1`, '{"pong":true}');
+    await settle();
+    const requests = client.take().map(({ subject, text }) => ({
       subject,
       ...JSON.parse(text),
     }));

@@ -3,7 +3,7 @@
  */
 import { NODE_DEFAULTS } from "../../../core/node/options.ts";
 import { SERVE_DEFAULTS } from "../../../core/stdio/options.ts";
-import { type SimulationOptions } from "../../../testing/sim/mod.ts";
+import type { SimulationOptions } from "../../../testing/sim/mod.ts";
 import { encodeLink, type LinkedOptions } from "../../../testing/sim/link.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 
