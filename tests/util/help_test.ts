@@ -4,7 +4,6 @@ import {
   formatHelp,
   formatHelpEntry,
 } from "../../lib/util/help.ts";
-import { wrap } from "../../lib/util/wrap.ts";
 
 const COMMAND: CommandHelp = {
   name: "brew",
@@ -108,9 +107,4 @@ Deno.test("help: a term of more than 20 characters gets its own line", () => {
     formatHelpEntry(`${term}t`, "a"),
     `  ${term}t\n${" ".repeat(24)}a`,
   );
-});
-
-Deno.test("wrap: a line may fill the width, and only a single word may exceed it", () => {
-  assertEquals(wrap("ab cd e", 5), ["ab cd", "e"]);
-  assertEquals(wrap("toolong a", 5), ["toolong", "a"]);
 });

@@ -2,6 +2,7 @@
  * Formats and wraps banners: the full-width captions that announce a fault or a
  * failed check in a diagram.
  */
+import { wrap } from "../../util/wrap.ts";
 import { describeFault } from "../trace/fault.ts";
 import type { FaultEvent, ViolationEvent } from "../trace/known_event.ts";
 import { BANNER_MARGIN, estimateTextWidth, TEXT_FONT_SIZE } from "./metrics.ts";
@@ -25,15 +26,5 @@ export function wrapBanner(text: string, diagramWidth: number): string[] {
   const maxLength = Math.floor(
     availableWidth / estimateTextWidth(1, TEXT_FONT_SIZE),
   );
-  const lines: string[] = [];
-  let rest = text;
-  while (rest.length > maxLength) {
-    const lastSpace = rest.lastIndexOf(" ", maxLength);
-    // Breaking at a leading space would produce an empty line.
-    const canBreakAtSpace = lastSpace > 0;
-    const end = canBreakAtSpace ? lastSpace : maxLength;
-    lines.push(rest.slice(0, end));
-    rest = rest.slice(end).trimStart();
-  }
-  return [...lines, rest];
+  return wrap(text, maxLength);
 }

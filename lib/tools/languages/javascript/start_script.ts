@@ -4,11 +4,10 @@
  * is the program in the command that runs the script, such as `node` or `tsx`.
  */
 import { posix, resolve } from "node:path";
+import { splitWords } from "../../../util/shell_words.ts";
 import { isFile } from "../shared/folders.ts";
 import { moduleAt } from "./needs.ts";
 
-/** Matches a word of a command, which may have quoted parts. */
-const WORD = /(?:[^\s"']|"[^"]*"|'[^']*')+/g;
 /** Matches the characters that only a shell can interpret. */
 const NEEDS_SHELL = /[$`|;&<>\\]/;
 /** Captures the runner's name. A variant such as "ts-node-esm" counts as "ts-node". */
@@ -141,13 +140,6 @@ export function wordsOfDenoFlag(flag: Flag): string[] {
   const [name, value] = flag;
   const needsEquals = value !== undefined && OPTIONAL_IN_DENO.test(name);
   return needsEquals ? [`${name}=${value}`] : wordsOfFlag(flag);
-}
-
-/** Splits a command into words, and removes their quotes. */
-function splitWords(text: string): string[] {
-  return (text.match(WORD) ?? []).map((word) =>
-    word.replace(/(["'])(.*?)\1/g, "$2")
-  );
 }
 
 function splitAtEquals(word: string): Flag {

@@ -14,9 +14,10 @@ import {
 } from "../../../util/non_empty.ts";
 import type { SourceMark } from "../../diagnosis/story/story.ts";
 import { plainText } from "../../../util/plain_text.ts";
+import { wrap } from "../../../util/wrap.ts";
 import { markAt, type Quote } from "../../source/quote.ts";
 import type { Tone } from "../terminal/verdict_colour.ts";
-import { type Style, widthOf, wrapped } from "./style.ts";
+import { type Style, widthOf } from "./style.ts";
 
 /** The columns before the code, besides those of the line number. */
 const GUTTER_WIDTH = "  >  | ".length;
@@ -94,10 +95,10 @@ function depthOf(text: string): number {
 
 function wrapCode(code: string, width: number): NonEmpty<string> {
   if (code.length <= width) return [code];
-  const [first = ""] = wrapped(code, width);
+  const [first = ""] = wrap(code, width);
   const depth = Math.min(depthOf(code) + HANGING_INDENT, width / 2);
   const indent = " ".repeat(depth);
-  const rest = wrapped(code.slice(first.length).trim(), width - indent.length);
+  const rest = wrap(code.slice(first.length).trim(), width - indent.length);
   return [first, ...rest.map((text) => indent + text)];
 }
 

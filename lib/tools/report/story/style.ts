@@ -2,12 +2,11 @@
  * Defines how a failure is printed in the terminal: the width, the colours, and
  * the wrapping of long lines.
  */
+import { wrap } from "../../../util/wrap.ts";
 import { type Paint, PLAIN } from "../terminal/verdict_colour.ts";
 
 /** The width of the timeline and of the source in a file or a pipe, and its limits in a terminal. */
 const WIDTH = { usual: 100, least: 60, most: 160 };
-/** Matches a space, except that in a count such as "<14 items>", which stays together. */
-const BREAKABLE_SPACE = / (?!items?>)/g;
 
 /** The settings for printing a verdict. */
 export interface Style {
@@ -34,37 +33,15 @@ export function widthOf(
   return Math.max(WIDTH.least, Math.min(columns, WIDTH.most));
 }
 
-/** Breaks a text at spaces, or else after commas, so that it fits a width. */
-export function wrapped(text: string, width: number): string[] {
-  const rows: string[] = [];
-  let rest = text;
-  while (rest.length > width) {
-    const end = findBreak(rest, width);
-    rows.push(rest.slice(0, end).trimEnd());
-    rest = rest.slice(end).trimStart();
-  }
-  return [...rows, rest];
-}
-
-/** Returns the length of a long text's first row. A break in the first half of the row would waste too much. */
-function findBreak(text: string, width: number): number {
-  // `BREAKABLE_SPACE` must see what follows a space at the very end of the row.
-  const start = text.slice(0, width + " items>".length);
-  const spaces = [...start.matchAll(BREAKABLE_SPACE)].map(({ index }) => index);
-  const atSpace = spaces.findLast((index) => index <= width) ?? 0;
-  const afterComma = text.lastIndexOf(",", width - 1) + 1;
-  return [atSpace, afterComma].find((end) => end > width / 2) ?? width;
-}
-
 /** Wraps a sentence at the width of the terminal, and indents its further rows. */
 export function sentenceRows(
   text: string,
   { columns }: Pick<Style, "columns">,
 ): string[] {
   if (columns === undefined) return [text];
-  const [first = "", ...rest] = wrapped(text, columns);
+  const [first = "", ...rest] = wrap(text, columns);
   if (rest.length === 0) return [first];
-  const more = wrapped(
+  const more = wrap(
     text.slice(first.length).trimStart(),
     Math.max(1, columns - 2),
   );

@@ -7,10 +7,11 @@
  * and "?" for an unowned call, which may serve another request.
  */
 import { plainText } from "../../../util/plain_text.ts";
+import { wrap } from "../../../util/wrap.ts";
 import { placeNamer } from "../../source/place_namer.ts";
 import { formatEventTime } from "../text/event_time.ts";
 import type { TimelineEvent } from "./events.ts";
-import { type Style, widthOf, wrapped } from "./style.ts";
+import { type Style, widthOf } from "./style.ts";
 
 /** The text of an event is abridged if it has more rows than this. */
 const MAX_ROWS = 3;
@@ -128,7 +129,7 @@ function widest(texts: readonly string[]): number {
 
 /** Breaks an event's text into rows. Its remark follows in the last one, if it fits there. */
 function splitIntoCells(event: TimelineEvent, width: number): Cell[] {
-  const rows = wrapped(plainText(event.text), width);
+  const rows = wrap(plainText(event.text), width);
   // Keep the first and the last row, with "…" for those in between.
   const texts = rows.length > MAX_ROWS
     ? [...rows.slice(0, 1), "…", ...rows.slice(-1)]
@@ -141,7 +142,7 @@ function splitIntoCells(event: TimelineEvent, width: number): Cell[] {
   if (last && `${last.text}${GAP}${remark}`.length <= width) {
     return cells.with(-1, { text: last.text, remark: GAP + remark });
   }
-  const ownRows = wrapped(remark, width);
+  const ownRows = wrap(remark, width);
   return [...cells, ...ownRows.map((row) => ({ text: "", remark: row }))];
 }
 

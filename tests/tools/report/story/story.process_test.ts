@@ -4,12 +4,9 @@ import { doesNotMatch, match } from "node:assert";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { assert, assertEquals } from "@std/assert";
-import {
-  BRIEF,
-  type Style,
-  wrapped,
-} from "../../../../lib/tools/report/story/style.ts";
+import { BRIEF, type Style } from "../../../../lib/tools/report/story/style.ts";
 import { paintFor } from "../../../../lib/tools/report/terminal/verdict_colour.ts";
+import { wrap } from "../../../../lib/util/wrap.ts";
 import { temporaryFolder, test } from "../../../support/permissions.ts";
 import { verdictLines } from "../../../support/verdict_lines.ts";
 import {
@@ -75,7 +72,7 @@ test("story: after a repeat with other messages, the terminal and the report hav
 Deno.test("story: wrapping keeps every character but spaces, and a count of items in one piece", () => {
   const text = `read_ok ${"[1,<14 items>,2], ".repeat(9)}${"x".repeat(70)}`;
   for (let width = 24; width < 80; width++) {
-    const rows = wrapped(text, width);
+    const rows = wrap(text, width);
     assertEquals(rows.filter(({ length }) => length > width), []);
     assertEquals(rows.join("").replaceAll(" ", ""), text.replaceAll(" ", ""));
     assertEquals(rows.join("\n").match(/<14 items>/g)!.length, 9);

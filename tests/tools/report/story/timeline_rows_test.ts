@@ -6,7 +6,6 @@ import {
   BRIEF,
   sentenceRows,
   widthOf,
-  wrapped,
 } from "../../../../lib/tools/report/story/style.ts";
 import { timelineRows } from "../../../../lib/tools/report/story/timeline_rows.ts";
 import { mark } from "../../../support/source/sources.ts";
@@ -171,10 +170,7 @@ Deno.test("timeline: a long name of a file is left out if there is no other file
   ]);
 });
 
-Deno.test("style: a row breaks at a space, or else after a comma, in its second half", () => {
-  assertEquals(wrapped("aaaaaa bbb ccc", 10), ["aaaaaa bbb", "ccc"]);
-  assertEquals(wrapped("a bbbb,cccccc", 10), ["a bbbb,", "cccccc"]);
-  assertEquals(wrapped("a,bbb cccccc", 10), ["a,bbb cccc", "cc"]);
+Deno.test("style: a sentence is wrapped at the terminal's width, and its further rows are indented", () => {
   assertEquals(sentenceRows("aaaaaa bbb ccccc ddd", { columns: 10 }), [
     "aaaaaa bbb",
     "  ccccc",
