@@ -1,8 +1,7 @@
 /** Packs a binary for a release. */
 import { createHash } from "node:crypto";
 import { basename, dirname, join } from "node:path";
-// deno-lint-ignore no-import-prefix -- not in deno.json, so that only this script downloads it
-import { zipSync } from "npm:fflate@0.8.2";
+import { zipSync } from "../lib/tools/languages/jvm/zip.ts";
 import { create } from "./npm/tar.ts";
 
 /**

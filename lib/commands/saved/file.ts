@@ -1,5 +1,5 @@
 /** Reads and writes `gyre.json`, which has the program for each challenge. */
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
 import {
@@ -10,7 +10,7 @@ import {
 import { UsageError } from "../../util/command_line.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 import { orElse } from "../../util/or_else.ts";
-import { decodeText } from "../shared/copied/decode.ts";
+import { readUserText } from "../shared/user_text.ts";
 import { type Entry, Mistake, readEntries } from "./entry.ts";
 import { makePortable, resolvePaths } from "./paths.ts";
 import { repairJson } from "./repair.ts";
@@ -103,7 +103,7 @@ function readText(path: string): string | undefined {
   if (!orElse(() => existsSync(path), false)) return undefined;
   try {
     if (statSync(path).size > MAX_BYTES) throw new Error("it is over 1 MB");
-    return decodeText(readFileSync(path));
+    return readUserText(path);
   } catch (error) {
     throw new UsageError(`${path} can't be read: ${errorMessage(error)}`);
   }

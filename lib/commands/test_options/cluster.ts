@@ -1,9 +1,9 @@
 /** Reads the flags of `gyre test` that choose the nodes and the number of clients. */
-import { readFileSync } from "node:fs";
 import { SERVICES } from "../../core/node/services.ts";
 import { isClient } from "../../testing/causes/messages/message.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { errorMessage } from "../../util/describe_error.ts";
+import { readUserText } from "../shared/user_text.ts";
 import type { TestValues } from "./flags.ts";
 
 /** Maelstrom's nodes if a command line names none. */
@@ -50,7 +50,7 @@ function checkNodeIds(ids: readonly string[]): void {
 
 function readLines(file: string): string[] {
   try {
-    return readFileSync(file, "utf8").split("\n");
+    return readUserText(file).split("\n");
   } catch (error) {
     throw new UsageError(`--nodes-file can't be read: ${errorMessage(error)}`);
   }

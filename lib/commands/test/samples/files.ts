@@ -1,14 +1,14 @@
 /** Reads the samples that `--samples` names: a page, or a folder with pairs of files. */
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { SAMPLE_TIMEOUT_MS } from "../../../testing/maelstrom/test_workload.ts";
 import { isFile, pathsIn } from "../../../tools/languages/shared/folders.ts";
 import { escapeInvisible } from "../../../util/characters.ts";
 import { UsageError } from "../../../util/command_line.ts";
+import { errorCode, errorMessage } from "../../../util/describe_error.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
-import { orElse } from "../../../util/or_else.ts";
-import { decodeText } from "../../shared/copied/decode.ts";
+import { readUserText } from "../../shared/user_text.ts";
 import { BrokenLines } from "./broken_lines.ts";
 import {
   isFence,
@@ -122,9 +122,15 @@ function readLines(path: string): Line[] {
       `${path} is larger than ${MAX_MIB} MiB, the limit for samples`,
     );
   }
-  const bytes = orElse(() => readFileSync(path), undefined);
-  if (!bytes) {
-    throw new UsageError(`${path} can't be read: check its permissions`);
+  return linesIn(readText(path), path);
+}
+
+function readText(path: string): string {
+  try {
+    return readUserText(path);
+  } catch (error) {
+    const isSystemError = errorCode(error) !== undefined;
+    const cause = isSystemError ? "check its permissions" : errorMessage(error);
+    throw new UsageError(`${path} can't be read: ${cause}`);
   }
-  return linesIn(decodeText(bytes), path);
 }

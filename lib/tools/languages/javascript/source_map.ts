@@ -5,13 +5,8 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { orElse } from "../../../util/or_else.ts";
 import { isFile, textOf } from "../shared/folders.ts";
 import { isOwnFile } from "../shared/own_files.ts";
+import { decode } from "./source_map_codec.ts";
 
-const BASE_64 =
-  "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-/** Each digit of Base64 VLQ has five bits of its number, and one that says whether more digits follow. */
-const VLQ_BASE = 32;
-/** A number in Base64 VLQ. The digits up to "f" end it. */
-const VLQ_NUMBER = /.*?[A-Za-f]/g;
 /**
  * A source file may be this much newer than its output, in ms, and still count
  * as current. Copying a project gives its files slightly different times.
@@ -133,33 +128,12 @@ function withFinalSlash(folder: string): string {
 
 function decodeSourceMap({ file, mapUrl }: Script): Origin[][] {
   const { files, mappings } = readMap(file, mapUrl);
-  // Each number in a segment is relative to the previous segment. Only the
-  // column starts again at 0 in each line.
-  let sourceIndex = 0;
-  let line = 1;
-  return mappings.split(";").map((segments) => {
-    let column = 0;
-    return segments.split(",").filter(Boolean).map((segment): Origin => {
-      const [columnStep, sourceStep, lineStep] = decodeVlq(segment);
-      if (columnStep === undefined) throw new SyntaxError("an empty segment");
-      column += columnStep;
-      if (sourceStep === undefined || lineStep === undefined) return [column];
-      sourceIndex += sourceStep;
-      line += lineStep;
-      const sourceFile = files[sourceIndex];
-      return sourceFile === undefined ? [column] : [column, sourceFile, line];
-    });
-  });
-}
-
-/** Decodes Base64 VLQ. The lowest digit of a number comes first, and its lowest bit is the sign. */
-function decodeVlq(segment: string): number[] {
-  return (segment.match(VLQ_NUMBER) ?? []).map((digits) => {
-    const bits = [...digits].reduceRight(
-      (sum, digit) => VLQ_BASE * sum + BASE_64.indexOf(digit) % VLQ_BASE,
-      0,
-    );
-    const magnitude = bits >> 1;
-    return bits % 2 ? -magnitude : magnitude;
-  });
+  return decode(mappings).map((segments) =>
+    segments.map((segment): Origin => {
+      if (segment.length === 1) return segment;
+      const [column, sourceIndex, lineIndex] = segment;
+      const source = files[sourceIndex];
+      return source === undefined ? [column] : [column, source, lineIndex + 1];
+    })
+  );
 }

@@ -2,19 +2,16 @@
  * Reads a jar to find out whether `java -jar` can start it. That needs a main
  * class, and all classes that the user's code refers to.
  */
-import type { Buffer } from "node:buffer";
+import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
-import { inflateRawSync } from "node:zlib";
+import { orElse } from "../../../util/or_else.ts";
+import { unzipSync } from "./zip.ts";
 
-/** The offsets of the fields in an entry of a ZIP file's directory. */
-const ENTRY = { method: 10, size: 20, nameLength: 28, header: 42, name: 46 };
-/** The offsets of the fields in the header before a file's data. */
-const HEADER = { extraLength: 28, name: 30 };
-/** The signature with which each entry of the directory starts. */
-// deno-lint-ignore no-control-regex
-const DIRECTORY_ENTRY = /PK\x01\x02/g;
-/** The method of an entry that is not compressed. */
-const STORED = 0;
+const MANIFEST = "META-INF/MANIFEST.MF";
+/** The signature with which each file in a ZIP archive starts. */
+const FILE_SIGNATURE = "PK\x03\x04";
+/** Gyre inflates at most this many bytes of a jar at once, so that a huge jar can't stall it. */
+const MAX_INFLATED_BYTES = 32 * 2 ** 20;
 /** The offsets in a class file of the number of constants, and of the first one. */
 const CONSTANTS = { count: 8, first: 10 };
 /** The tags of some kinds of constants. */
@@ -38,43 +35,58 @@ export interface Jar {
   isComplete: boolean;
 }
 
-/** A function that reads each file of a ZIP archive, by its name. */
-type ZipFiles = ReadonlyMap<string, () => Buffer>;
+/** The files of a ZIP archive by name. Only the wanted files have their contents. */
+type ZipFiles = ReadonlyMap<string, Buffer | undefined>;
 
 /** Reads a jar. Returns `undefined` if it has no main class, or is damaged. */
 export function readJar(path: string): Jar | undefined {
-  try {
-    const files = readZip(readFileSync(path));
-    const readManifest = files.get("META-INF/MANIFEST.MF");
-    if (readManifest === undefined) return undefined;
-    // A long line continues in the next one, after a space.
-    const manifest = readManifest().toString().replace(/\r?\n /g, "");
-    const [, mainClass] = /^Main-Class: (\S+)/im.exec(manifest) ?? [];
-    if (mainClass === undefined) return undefined;
-    const hasAllClasses = neededClasses(mainClass, files)
-      .every((name) => BUILT_IN.test(name) || files.has(`${name}.class`));
-    // Spring Boot sets "Start-Class", and loads jars from inside the jar.
-    const namesOtherJars = /^(Class-Path|Start-Class): /im.test(manifest);
-    return { mainClass, isComplete: hasAllClasses || namesOtherJars };
-  } catch {
-    return undefined; // it is damaged
-  }
+  const bytes = orElse(() => readFileSync(path), Buffer.alloc(0));
+  const readFrom = (start: number) =>
+    orElse(() => describeJar(bytes.subarray(start)), undefined);
+  // A launch script may come first. The archive's offsets then count from the
+  // start of the file, or from the end of the script.
+  const scriptLength = bytes.indexOf(FILE_SIGNATURE);
+  return readFrom(0) ?? (scriptLength > 0 ? readFrom(scriptLength) : undefined);
 }
 
 /**
- * Returns the classes that the user's code refers to. Libraries have optional
- * dependencies, so their classes aren't followed. A class counts as the user's
- * if it has the same organization as the main class.
+ * Returns `undefined` if the jar has no main class.
+ *
+ * @throws {Error} The jar is damaged.
  */
-function neededClasses(mainClass: string, files: ZipFiles): string[] {
+function describeJar(zip: Buffer): Jar | undefined {
+  const text = readZip(zip, (name) => name === MANIFEST).get(MANIFEST) ?? "";
+  // A long line continues in the next one, after a space.
+  const manifest = text.toString().replace(/\r?\n /g, "");
+  const [, mainClass] = /^Main-Class: (\S+)/im.exec(manifest) ?? [];
+  if (mainClass === undefined) return undefined;
+  // Spring Boot sets "Start-Class", and loads jars from inside the jar.
+  const namesOtherJars = /^(Class-Path|Start-Class): /im.test(manifest);
+  const isComplete = namesOtherJars || hasNeededClasses(zip, mainClass);
+  return { mainClass, isComplete };
+}
+
+/**
+ * Whether a jar has the classes that the user's code refers to. Libraries have
+ * optional dependencies, so their classes aren't followed. A class counts as the
+ * user's if it has the same organization as the main class.
+ */
+function hasNeededClasses(zip: Buffer, mainClass: string): boolean {
+  const organization = organizationOf(mainClass);
+  const files = readZip(zip, (name) => {
+    const [, className] = /^(.*)\.class$/.exec(name) ?? [];
+    return className !== undefined &&
+      organizationOf(className) === organization;
+  });
   const needed = new Set([mainClass.replaceAll(".", "/")]);
   // The loop also visits the names that it adds.
   for (const name of needed) {
-    const read = files.get(`${name}.class`);
-    if (!read || organizationOf(name) !== organizationOf(mainClass)) continue;
-    for (const referenced of classesIn(read())) needed.add(referenced);
+    const bytes = files.get(`${name}.class`);
+    if (bytes === undefined) continue;
+    for (const referenced of classesIn(bytes)) needed.add(referenced);
   }
-  return [...needed];
+  return [...needed]
+    .every((name) => BUILT_IN.test(name) || files.has(`${name}.class`));
 }
 
 /** Returns the first two parts of a class's package, such as "com.example". */
@@ -83,32 +95,25 @@ function organizationOf(className: string): string {
   return packageParts.slice(0, 2).join(".");
 }
 
-/**
- * Lists the files of a ZIP archive. Their contents are inflated only on demand.
- */
-function readZip(bytes: Buffer): ZipFiles {
-  const files = new Map<string, () => Buffer>();
-  // The search also finds the entries of nested archives. The real directory is
-  // at the end, so its entries replace those with the same name.
-  for (const { index } of bytes.toString("latin1").matchAll(DIRECTORY_ENTRY)) {
-    const nameLength = bytes.readUint16LE(index + ENTRY.nameLength);
-    const nameAt = index + ENTRY.name;
-    const name = bytes.toString("utf8", nameAt, nameAt + nameLength);
-    files.set(name, () => extractFile(bytes, index));
+/** Lists the files of a ZIP archive, and inflates the wanted ones that fit into the limit. */
+function readZip(zip: Buffer, isWanted: (name: string) => boolean): ZipFiles {
+  const files = new Map<string, Buffer | undefined>();
+  let bytesLeft = MAX_INFLATED_BYTES;
+  const inflated = unzipSync(zip, {
+    // Java reads each name as UTF-8, even if the archive doesn't say so.
+    filenameDecoder: (name) => Buffer.from(name).toString(),
+    filter({ name, size, originalSize }) {
+      files.set(name, undefined);
+      const byteCount = Math.max(size, originalSize);
+      if (byteCount > bytesLeft || !isWanted(name)) return false;
+      bytesLeft -= byteCount;
+      return true;
+    },
+  });
+  for (const [name, bytes] of Object.entries(inflated)) {
+    files.set(name, Buffer.from(bytes));
   }
   return files;
-}
-
-/** Returns the contents of the file whose directory entry is at `entryAt`. */
-function extractFile(zip: Buffer, entryAt: number): Buffer {
-  const headerAt = zip.readUint32LE(entryAt + ENTRY.header);
-  const nameLength = zip.readUint16LE(entryAt + ENTRY.nameLength);
-  const extraLength = zip.readUint16LE(headerAt + HEADER.extraLength);
-  const dataAt = headerAt + HEADER.name + nameLength + extraLength;
-  const size = zip.readUint32LE(entryAt + ENTRY.size);
-  const data = zip.subarray(dataAt, dataAt + size);
-  const isStored = zip.readUint16LE(entryAt + ENTRY.method) === STORED;
-  return isStored ? data : inflateRawSync(data);
 }
 
 /** Returns the classes in the constant pool of a class file. */

@@ -1,8 +1,6 @@
 /** JSON from a page: what is repaired, and how an error is named. */
 import { assertEquals } from "@std/assert";
-import { Buffer } from "node:buffer";
 import fc from "fast-check";
-import { decodeText } from "../../../../lib/commands/shared/copied/decode.ts";
 import {
   brokenRule,
   describeJsonError,
@@ -97,14 +95,5 @@ Deno.test("copied JSON: an error names its character, and a rule only if it brea
     const { error } = scanWholeJson(text);
     assertEquals(describeJsonError(text, error!), problem);
     assertEquals(brokenRule(text, error!), rule, text);
-  }
-});
-
-Deno.test("copied files: UTF-8 and UTF-16 are read with or without a byte order mark", () => {
-  for (const text of ["{é}", "\ufeff{é}"]) {
-    const wide = () => Buffer.from(text, "utf16le");
-    for (const bytes of [Buffer.from(text), wide(), wide().swap16()]) {
-      assertEquals(decodeText(bytes), "{é}");
-    }
   }
 });

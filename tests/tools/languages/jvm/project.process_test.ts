@@ -2,9 +2,9 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { Buffer } from "node:buffer";
 import { join, relative } from "node:path";
-import { deflateRawSync } from "node:zlib";
-import { readJar } from "../../../../lib/tools/languages/jvm/jar.ts";
+import { type Jar, readJar } from "../../../../lib/tools/languages/jvm/jar.ts";
 import { projects } from "../../../../lib/tools/languages/jvm/project.ts";
+import { zipSync } from "../../../../lib/tools/languages/jvm/zip.ts";
 import {
   ProgramError,
   UnreadyProgram,
@@ -43,27 +43,18 @@ function jar(
   manifest: string,
   classes: Record<string, string[] | Buffer> = {},
 ) {
-  const files = Object.entries(classes).map(([name, given]) => {
-    const bytes = Array.isArray(given) ? classFile(...given) : given;
-    return [`${name}.class`, deflateRawSync(bytes), 8] as const;
-  });
-  const bodies: Buffer[] = [];
-  const directory = [
-    ["META-INF/MANIFEST.MF", Buffer.from(manifest), 0] as const,
-    ...files,
-  ].map(([name, data, method]) => {
-    const offset = Buffer.concat(bodies).length;
-    bodies.push(layOut(32 + name.length, { 28: Buffer.of(2), 30: name }), data);
-    return layOut(46 + name.length, {
-      0: "PK\x01\x02",
-      10: Buffer.of(method),
-      20: ints(data.length),
-      28: ints(name.length),
-      42: ints(offset),
-      46: name,
-    });
-  });
-  return Buffer.concat([...bodies, ...directory]);
+  const files = Object.entries(classes).map(([name, given]) => [
+    `${name}.class`,
+    Array.isArray(given) ? classFile(...given) : given,
+  ]);
+  return Buffer.from(zipSync({
+    "META-INF/MANIFEST.MF": [Buffer.from(manifest), { level: 0 }],
+    ...Object.fromEntries(files),
+  }));
+}
+
+function read(bytes: Buffer): Jar | undefined {
+  return readJar(join(folderWith({ "a.jar": bytes }), "a.jar"));
 }
 
 const complete = (main: string) => jar(`Main-Class: ${main}`, { [main]: [] });
@@ -75,8 +66,6 @@ const APPLICATION = "application { mainClass = 'A' }";
 posixTest(
   "a jar is complete if it has the classes that the user's code needs, or names other jars",
   () => {
-    const read = (bytes: Buffer) =>
-      readJar(join(folderWith({ "a.jar": bytes }), "a.jar"));
     const manifest = "Main-Class: com.me.\r\n app.Main\r\n";
     const classes = {
       "com/me/app/Main": ["java/util/Map", "com/me/Util"],
@@ -109,10 +98,72 @@ Deno.test("a jar is damaged if its class has a constant of an unknown kind", () 
   for (const tag of [0, 2, 13, 14, 21]) {
     const bytes = classFile();
     bytes[firstTagAt] = tag;
-    const folder = folderWith({ "a.jar": jar("Main-Class: A", { A: bytes }) });
-    assertEquals(readJar(join(folder, "a.jar")), undefined, `tag ${tag}`);
+    const damaged = jar("Main-Class: A", { A: bytes });
+    assertEquals(read(damaged), undefined, `tag ${tag}`);
   }
 });
+
+/** The length of the record that ends a ZIP file, and the offsets of its fields. */
+const END = { length: 22, count: 8, directory: 16 };
+const COMPLETE: Jar = { mainClass: "A", isComplete: true };
+
+posixTest(
+  "a jar may follow a launch script, with or without adjusted offsets",
+  () => {
+    const launch = Buffer.from('#!/bin/sh\nexec java -jar "$0"\n');
+    const zip = complete("A");
+    assertEquals(read(Buffer.concat([launch, zip])), COMPLETE);
+
+    const fileOffsetAt = 42;
+    const entries = [...zip.toString("latin1").matchAll(/PK\cA\cB/g)];
+    const offsets = entries.map(({ index }) => index + fileOffsetAt);
+    for (const at of [...offsets, zip.length - END.length + END.directory]) {
+      zip.writeUint32LE(zip.readUint32LE(at) + launch.length, at);
+    }
+    assertEquals(read(Buffer.concat([launch, zip])), COMPLETE);
+  },
+);
+
+/** Moves the number of files and the directory's offset into the records of ZIP64. */
+function toZip64(zip: Buffer, count?: number): Buffer {
+  const endAt = zip.length - END.length;
+  const record = layOut(56, {
+    0: "PK\x06\x06",
+    32: ints(count ?? zip.readUint16LE(endAt + END.count)),
+    48: ints(zip.readUint32LE(endAt + END.directory)),
+  });
+  const locator = layOut(20, { 0: "PK\x06\x07", 8: ints(endAt) });
+  const end = layOut(END.length, { 0: "PK\x05\x06", 8: Buffer.alloc(12, 255) });
+  return Buffer.concat([zip.subarray(0, endAt), record, locator, end]);
+}
+
+posixTest("a jar may have the format ZIP64", () => {
+  assertEquals(read(toZip64(complete("A"))), COMPLETE);
+});
+
+posixTest(
+  "a jar is damaged if it is cut off, or lacks most of its files",
+  () => {
+    const zip = complete("A");
+    assertEquals(read(zip.subarray(0, zip.length / 2)), undefined);
+    assertEquals(read(toZip64(zip, 2 ** 31 - 1)), undefined);
+  },
+);
+
+posixTest(
+  "only the user's classes in a jar are inflated, and only up to a limit",
+  () => {
+    const [main, other] = ["com/me/A", "com/me/B"];
+    const manifest = "Main-Class: com.me.A";
+    const padded = (...names: string[]) =>
+      Buffer.concat([classFile(...names)], 20 * 2 ** 20);
+    const missing = "org/lib/Missing";
+    const afterLibrary = { "org/lib/C": padded(), [main]: padded(missing) };
+    assertEquals(read(jar(manifest, afterLibrary))?.isComplete, false);
+    const overLimit = { [main]: padded(other), [other]: padded(missing) };
+    assertEquals(read(jar(manifest, overLimit))?.isComplete, true);
+  },
+);
 
 posixTest(
   "the JVM: each program counts once, with its newest complete build",
