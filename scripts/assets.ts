@@ -14,7 +14,6 @@ import {
   PACKAGE_ASSETS,
 } from "../lib/tools/process/assets.ts";
 import { pack } from "../lib/tools/process/files.ts";
-import { compilePackage } from "./npm/compile.ts";
 import { buildPlayer } from "./playground/player.ts";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
@@ -26,13 +25,23 @@ const RECIPES: Readonly<Record<Asset, () => Promise<string | Uint8Array>>> = {
   "package.json.gz": buildPackage,
 };
 
+/** Imports a script by a computed name. With a literal, the player's build would download that script's packages, too. */
+function load<Script>(path: string): Promise<Script> {
+  return import(new URL(path, import.meta.url).href);
+}
+
 async function buildPlayground(): Promise<string> {
-  const { build } = await import("./playground/build.ts");
+  const { build } = await load<typeof import("./playground/build.ts")>(
+    "playground/build.ts",
+  );
   const { html } = await build();
   return html;
 }
 
 async function buildPackage(): Promise<Uint8Array> {
+  const { compilePackage } = await load<typeof import("./npm/compile.ts")>(
+    "npm/compile.ts",
+  );
   await compilePackage(await Promise.all(PACKAGE_ASSETS.map(buildAsset)));
   const files = [...readPackage(root, config.version)];
   // Source maps would make the binary's nodes start later.

@@ -94,29 +94,6 @@ function forCmd(word: string): string {
   return `"${word.replaceAll("%", "%%")}"`;
 }
 
-/** Downloads now what the first tests would, so that they work without a network. */
-function prepare(deno: string): void {
-  const steps = [
-    [
-      "cache",
-      "lib/tools/process/wasi/shim.ts",
-      "lib/tools/search/nodes/strip_types.ts",
-      "lib/commands/picking/stated/shell_words.ts",
-    ],
-    ["run", "-A", "scripts/assets.ts", "player.txt"],
-  ];
-  for (const [command, ...rest] of steps) {
-    const args = [command!, "--quiet", ...rest];
-    if (new Deno.Command(deno, { args, cwd: root }).outputSync().success) {
-      continue;
-    }
-    console.error(
-      "install: a download failed. gyre will try it again when it needs the package",
-    );
-    return;
-  }
-}
-
 function install(): void {
   const folder = values.dir === undefined
     ? usualFolders().find(isWritable) ?? join(home, ".local", "bin")
@@ -131,9 +108,7 @@ function install(): void {
   if (!isWritable(folder)) {
     throw new Error(`can't write to ${folder}: choose a folder with --dir DIR`);
   }
-  const deno = keepDeno();
-  prepare(deno);
-  Deno.writeTextFileSync(script, scriptFor(deno), { mode: 0o755 });
+  Deno.writeTextFileSync(script, scriptFor(keepDeno()), { mode: 0o755 });
   console.log(`Installed ${script}. It runs this clone, so keep that.`);
   const first = path.find((other) => existsSync(join(other, name)));
   if (!path.includes(folder)) {

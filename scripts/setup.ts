@@ -3,6 +3,7 @@
  * reached, otherwise Gyre's stand-ins, in the layout that Deno expects. It prints
  * a line when it changes something. With stand-ins, each later run tries JSR again.
  * The other tasks pass `--no-wait`, which skips that once a try has been slow to fail.
+ * Then it downloads the npm packages of the tools.
  *
  * The argument names a project that links to Gyre, because Deno then looks in that
  * project's `vendor/`. This file imports nothing from JSR, so it runs everywhere.
@@ -12,6 +13,7 @@ import { existsSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import config from "../deno.json" with { type: "json" };
+import { fetchPackages } from "./packages.ts";
 
 const PROBE_TIMEOUT_MS = 4000;
 /** A try that takes longer to fail is slow. */
@@ -173,3 +175,14 @@ if (installed() !== fromJsr && !keepsStandins) {
     if (wasSlow) Deno.writeTextFileSync(slowMarker, "");
   }
 }
+
+// A project's task `gyre` runs the clone's `main.ts`, which uses the clone's `vendor/`.
+const cloneMarker = new URL("../vendor/INSTALLED", import.meta.url);
+if (dir !== undefined && !existsSync(cloneMarker)) {
+  const script = fileURLToPath(import.meta.url);
+  await new Deno.Command(Deno.execPath(), {
+    args: ["run", "--no-config", "--quiet", "-A", script, "--no-wait"],
+    stdin: "null",
+  }).output();
+}
+await fetchPackages(mayWait);

@@ -7,6 +7,7 @@ import config from "../../deno.json" with { type: "json" };
 import manifest from "../../package.json" with { type: "json" };
 import { runBundler } from "../bundler.ts";
 import { ENTRIES } from "../entries.ts";
+import { BUNDLED } from "../packages.ts";
 import { extract } from "./tar.ts";
 
 const NATS = "@nats-io/transport-node";
@@ -16,17 +17,6 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 const built = join(root, "dist/npm");
 const INLINE_MAP =
   /\/\/# sourceMappingURL=data:application\/json;base64,([\w+/=]+)\s*$/;
-
-/** The modules that import a package which is not optional, with the licences by package. */
-const BUNDLED: Readonly<Record<string, Record<string, string>>> = {
-  "lib/commands/picking/stated/shell_words": { "shell-quote": "MIT" },
-  "lib/tools/report/pages/formatter": {
-    "highlight.js": "BSD-3-Clause",
-    marked: "MIT",
-  },
-  "lib/tools/search/nodes/strip_types": { sucrase: "MIT" },
-  "lib/tools/process/wasi/shim": { "@bjorn3/browser_wasi_shim": "MIT" },
-};
 
 /** All files below a folder. */
 function filesOf(dir: string): string[] {

@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import { posix } from "node:path";
 import { assert, assertEquals } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
+import { BUNDLED } from "../../scripts/packages.ts";
 import { filesLike } from "../support/files.ts";
 import { root } from "../support/root.ts";
 import { test } from "../support/permissions.ts";
@@ -56,6 +57,9 @@ const PACKAGES: Record<string, string[]> = {
   ],
   "./sim": [],
   "./sim/cli": [
+    "@exodus/bytes",
+    "@jridgewell/sourcemap-codec",
+    "fflate",
     "node:buffer",
     "node:child_process",
     "node:console",
@@ -94,6 +98,25 @@ test("each export imports only the expected packages and runtime modules", () =>
     [...imports(new URL(path, root))].sort(),
   ]);
   assertEquals(Object.fromEntries(found), PACKAGES);
+});
+
+/** Returns the packages among the imports of a file. */
+function packagesOf(path: string): string[] {
+  return [...imports(new URL(path, root))]
+    .filter((name) => !name.startsWith("node:")).sort();
+}
+
+test("the node imports no package but @std/streams", () => {
+  assertEquals(packagesOf("main.ts"), ["@std/streams"]);
+});
+
+test("the list for set-up and for the npm package has each module of lib/ that imports a package", () => {
+  const found = filesLike(/(?<!embedded)\.ts$/, "lib/")
+    .filter((path) => /\bfrom "npm:/.test(code(new URL(path, root))))
+    .map((path) => [path.replace(/\.ts$/, ""), packagesOf(path)]);
+  const listed = Object.entries(BUNDLED)
+    .map(([path, licences]) => [path, Object.keys(licences).sort()]);
+  assertEquals(Object.fromEntries(found), Object.fromEntries(listed));
 });
 
 /** The folders of `lib/`, and their subfolders. Each imports only from those before it. */

@@ -1,7 +1,7 @@
 /** `deno task setup`, in a copy of its files, with a local JSR server. */
 import { readdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
 import { type Outcome, outcome } from "../support/outcome.ts";
 import { hasPermissions, test } from "../support/permissions.ts";
@@ -24,6 +24,8 @@ class Copy implements AsyncDisposable {
         "lib/core/stdio/text_line_stream.ts",
       ]
     ) this.write(path, Deno.readTextFileSync(new URL(path, root)));
+    // `packages.slow.ts` tests the packages from npm.
+    this.write("scripts/packages.ts", "export function fetchPackages() {}");
     // Without the workspace, because Deno before 2.9 requires its members.
     this.write("deno.json", JSON.stringify({ ...config, workspace: [] }));
     this.write("use.ts", USE);
@@ -186,7 +188,7 @@ test("only the first deno task start waits for a silent registry, and deno task 
   assertEquals(await copy.installed(jsr.url), "real");
 });
 
-test("setup with a directory installs the packages in that project", async () => {
+test("setup with a directory installs the packages in that project, and in a clone that has none", async () => {
   await using jsr = serve(files);
   await using copy = new Copy();
   copy.write("project/deno.json", copy.read("deno.json"));
@@ -197,7 +199,7 @@ test("setup with a directory installs the packages in that project", async () =>
   assertEquals(await copy.installed(UNREACHABLE, "project"), "stand-ins");
   assertStringIncludes(await copy.setUp(jsr.url, "project"), "from http:");
   assertEquals(await copy.installed(jsr.url, "project"), "real");
-  assertThrows(() => copy.list("vendor"), Error, "ENOENT");
+  assertEquals(await copy.installed(UNREACHABLE), "stand-ins");
 });
 
 test("setup reinstalls a changed stand-in", async () => {
