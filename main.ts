@@ -1,4 +1,5 @@
 /** The program `gyre`: it feeds stdin through `TextLineStream` to a node. */
+import { TextLineStream } from "@std/streams/text-line-stream";
 import config from "./deno.json" with { type: "json" };
 import { denoHost } from "./lib/commands/deno_host.ts";
 import { runCommandIn, runNode } from "./lib/commands/dispatcher.ts";
@@ -9,12 +10,6 @@ const host = denoHost(import.meta, config.version);
 // Commands such as `gyre test` are tools around the node.
 const commandCode = await runCommandIn(Deno.args, host);
 if (commandCode !== undefined) Deno.exit(commandCode);
-
-const { TextLineStream } = await import("@std/streams/text-line-stream")
-  .catch((error) => {
-    if (error.code !== "ERR_MODULE_NOT_FOUND") throw error;
-    return import("./lib/core/stdio/text_line_stream.ts"); // JSR is out of reach
-  });
 
 // `runNode` reads the options, and creates a `Node` with a workload's handlers.
 // By default, they are those of `lib/protocols/solutions/callbacks.ts`.

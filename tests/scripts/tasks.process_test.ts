@@ -1,6 +1,7 @@
 /** Tests that all tasks exist and have a `--help`. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
+import template from "../../templates/deno/deno.json" with { type: "json" };
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
 import { CHECKS, ON_REQUEST } from "../harness/table.ts";
@@ -27,6 +28,20 @@ Deno.test("every alias of deno task verify names a check", () => {
   );
   assert(named.length > 0);
   assertEquals(named.filter((name) => !(name in ROWS)), []);
+});
+
+Deno.test("every task that starts main.ts runs the set-up first, also in a project", () => {
+  const commands = [config, template]
+    .flatMap(({ tasks }) => Object.values(tasks))
+    .map(({ command }) => command)
+    .filter((command) => /\bmain\.ts\b/.test(command));
+  assert(commands.length > 0);
+  assertEquals(
+    commands.filter((command) =>
+      !command.startsWith("deno task --quiet setup")
+    ),
+    [],
+  );
 });
 
 test("every task and check prints its usage with --help", async () => {

@@ -39,18 +39,13 @@ export class Project implements AsyncDisposable {
     return this.deno(["run", "--no-config", "--quiet", "-A", path, ...args]);
   }
 
-  /** Runs `gyre new` of the checkout. */
+  /** Runs `gyre new` of the checkout, with the registry that its set-up has used. */
   create(...args: string[]): Promise<Outcome> {
     const main = new URL("main.ts", root).href;
-    return this.deno([
-      "run",
-      "--no-config",
-      "--quiet",
-      "-A",
-      main,
-      "new",
-      ...args,
-    ]);
+    return outcome(
+      [Deno.execPath(), "run", "--quiet", "-A", main, "new", ...args],
+      { cwd: this.dir, env: { INIT_CWD: this.dir } },
+    );
   }
 
   /** Adds the counter of the docs to a project that `gyre new` made. */

@@ -1,7 +1,7 @@
 /**
- * A minimal replacement for `@std/streams/text-line-stream`. It avoids a
- * dependency, so that projects can use a checkout of Gyre without access to
- * JSR.
+ * A minimal replacement for `@std/streams/text-line-stream`, so that the library
+ * needs no package. `main.ts` imports the real one. Where JSR is out of reach,
+ * `deno task setup` installs this file as its stand-in.
  */
 
 /** Splits a stream of text into lines at `\n` and `\r\n`. */
