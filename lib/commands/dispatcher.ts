@@ -40,7 +40,6 @@ export async function runCommandIn(
   const extension = host.main.slice(host.main.lastIndexOf("."));
   const load = (path: string) =>
     import(new URL(`lib/${path}${extension}`, host.main).href);
-  const module: { main: Command } = await load(`commands/${name}/main`);
   const terminal: { guardConsole(): void } = await load(
     "tools/report/terminal/safe_console",
   );
@@ -49,6 +48,8 @@ export async function runCommandIn(
     "tools/report/terminal/unexpected_error",
   );
   errors.reportUncaught(`gyre ${name}`);
+  // This comes last, so that a package that fails to load is reported, too.
+  const module: { main: Command } = await load(`commands/${name}/main`);
   return await module.main(rest, { ...host.self(), version: host.version });
 }
 

@@ -1,5 +1,6 @@
 /** The npm packages that set-up downloads, with a copy of the checkout and an empty cache. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { match } from "node:assert/strict";
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import config from "../../deno.json" with { type: "json" };
@@ -18,8 +19,8 @@ class Clone implements Disposable {
   readonly dir: string = temporaryFolder();
   cache: string = join(this.dir, "cache");
   isOnline: boolean = true;
-  /** The number of connections that Deno has tried while the clone was offline. */
-  attempts: number = 0;
+  /** The first line of each request that Deno has tried while the clone was offline. */
+  readonly requests: string[] = [];
   /** Closes every connection. */
   readonly #proxy = Deno.listen({ hostname: "127.0.0.1", port: 0 });
 
@@ -32,14 +33,21 @@ class Clone implements Disposable {
 
   async #refuseConnections(): Promise<void> {
     for await (const connection of this.#proxy) {
-      this.attempts++;
+      const bytes = new Uint8Array(1000);
+      await connection.read(bytes);
+      this.requests.push(new TextDecoder().decode(bytes).split("\r")[0]!);
       connection.close();
     }
   }
 
   deno(line: string, input: string = ""): Promise<Outcome> {
     const proxy = `http://127.0.0.1:${this.#proxy.addr.port}`;
-    const offline = { HTTPS_PROXY: proxy, HTTP_PROXY: proxy, NO_PROXY: "" };
+    const offline = {
+      HTTPS_PROXY: proxy,
+      HTTP_PROXY: proxy,
+      NO_PROXY: "",
+      DENO_NO_UPDATE_CHECK: "1",
+    };
     return outcome([Deno.execPath(), ...line.split(" ")], {
       cwd: this.dir,
       env: { DENO_DIR: this.cache, ...this.isOnline ? {} : offline },
@@ -84,7 +92,7 @@ test("after set-up, a test with its report, a search and deno test need no netwo
     const { code, stderr } = await clone.deno(line);
     assertEquals(code, 0, `${line}: ${stderr}`);
   }
-  assertEquals(clone.attempts, 0);
+  assertEquals(clone.requests, []);
 });
 
 test("set-up downloads again only for another package or another cache", async () => {
@@ -110,7 +118,7 @@ test("set-up downloads again only for another package or another cache", async (
   assertStringIncludes(await clone.setUp("--no-wait"), DOWNLOADING);
 });
 
-test("without a network, only deno task setup repeats a failed download, and the node runs", async () => {
+test("without a network, only deno task setup repeats a failed download, the node runs, and a command names the task", async () => {
   using clone = new Clone();
   clone.isOnline = false;
   assertStringIncludes(await clone.setUp("--no-wait"), "the download failed (");
@@ -118,4 +126,8 @@ test("without a network, only deno task setup repeats a failed download, and the
   const { input, expected } = SAMPLES[0]!;
   assertEquals((await clone.deno("run main.ts", input)).stdout, expected);
   assertStringIncludes(await clone.setUp(), "the download failed (");
+
+  const { code, stderr } = await clone.deno("run --quiet -A main.ts test");
+  match(stderr, /^gyre test: .*Run deno task setup in the clone/s);
+  assertEquals(code, 1);
 });

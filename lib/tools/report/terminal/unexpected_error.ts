@@ -5,6 +5,7 @@
  */
 import process from "node:process";
 import { errorCode } from "../../../util/describe_error.ts";
+import { IS_SOURCE } from "../../../util/installation.ts";
 
 /**
  * The names of the errors that the runtime throws for a mistake in the code.
@@ -21,6 +22,8 @@ const BUG_NAMES: readonly string[] = [
  * concern the machine.
  */
 const BUG_CODES: readonly string[] = ["EISDIR", "EBADF"];
+/** Matches Deno's errors about a package that it can't download from npm. */
+const NPM_FAILURE = /\b(for|npm) package\b/;
 
 /** Returns an error's message. A bug gets its stack, and a line that blames Gyre. */
 export function unexpectedText(error: unknown): string {
@@ -28,8 +31,13 @@ export function unexpectedText(error: unknown): string {
   const { name, message, stack } = error;
   const code = errorCode(error) ?? "";
   // Deno throws a TypeError if it can't download a package.
-  const isBug = code !== "ERR_MODULE_NOT_FOUND" &&
-    (BUG_NAMES.includes(name) || BUG_CODES.includes(code));
+  if (code === "ERR_MODULE_NOT_FOUND") {
+    const [cause] = message.split("\n");
+    return IS_SOURCE && NPM_FAILURE.test(message)
+      ? `${cause}. Run deno task setup in the clone, with a network`
+      : message;
+  }
+  const isBug = BUG_NAMES.includes(name) || BUG_CODES.includes(code);
   return isBug
     ? `this is a bug in Gyre, not in your program.\nPlease report it, with your command and this stack:\n${stack}`
     : message;

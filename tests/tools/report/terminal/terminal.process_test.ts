@@ -92,6 +92,17 @@ Deno.test("only a mistake in code, or a wrong system call, is called a bug in Gy
   assertEquals(others.map(unexpectedText), ["a", "a", "a", "a"]);
 });
 
+Deno.test("a package that can't be downloaded gets one line, which names the set-up", () => {
+  const error = Object.assign(
+    new TypeError('Failed loading URL for package "a"\n    0: dns error'),
+    { code: "ERR_MODULE_NOT_FOUND" },
+  );
+  assertEquals(
+    unexpectedText(error),
+    'Failed loading URL for package "a". Run deno task setup in the clone, with a network',
+  );
+});
+
 Deno.test("jepsen.log has Jepsen's prefix, and calls a crash invalid", () => {
   match(
     jepsenLog("{}", "failed"),
