@@ -39,6 +39,12 @@ export class Project implements AsyncDisposable {
     return this.deno(["run", "--no-config", "--quiet", "-A", path, ...args]);
   }
 
+  /** Runs the set-up of a copy of the checkout, which its `main.ts` needs. */
+  setUpCopy(folder: string): Promise<Outcome> {
+    const script = `${folder}/scripts/setup.ts`;
+    return this.deno(["run", "--no-config", "--quiet", "-A", script]);
+  }
+
   /** Runs `gyre new` of the checkout, with the registry that its set-up has used. */
   create(...args: string[]): Promise<Outcome> {
     const main = new URL("main.ts", root).href;

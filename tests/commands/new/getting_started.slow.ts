@@ -1,6 +1,6 @@
 /** The project that `docs/nodes/first-node.md` describes. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import type { Outcome } from "../../support/outcome.ts";
+import { type Outcome, outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";
 import { Project } from "../../support/project.ts";
 import { test } from "../../support/permissions.ts";
@@ -26,8 +26,11 @@ test("getting started: the nodes pass their challenges, and 3c needs the retries
   await using project = new Project();
   await project.create("node");
   project.addGettingStarted("node");
+  // The task runs the checkout's `main.ts`, so it needs the checkout's registry.
   const gyre = (command: string): Promise<Outcome> =>
-    project.deno(["task", "gyre", ...command.split(" ")], { below: "node" });
+    outcome([Deno.execPath(), "task", "gyre", ...command.split(" ")], {
+      cwd: `${project.dir}/node`,
+    });
   const page = Deno.readTextFileSync(new URL("docs/nodes/first-node.md", root));
 
   const runs = [

@@ -13,12 +13,13 @@ const MESSAGES = `
 {"src":"c1","dest":"n1","body":{"type":"echo","msg_id":2,"echo":"hi"}}
 `;
 
-/** Copies the files that `gyre new` needs. */
-function copyCheckout(to: string): void {
+/** Copies the files that `gyre new` needs, and runs their set-up. */
+async function copyCheckout(project: Project, to: string): Promise<void> {
   const folders = ["lib", "scripts", "templates"];
   for (const name of [...folders, "main.ts", ...CONFIG_FILES]) {
     cpSync(new URL(name, root), `${to}/${name}`, { recursive: true });
   }
+  await project.setUpCopy(to);
 }
 
 test("new: the tasks of a new project work, also with the documented second node", async () => {
@@ -79,7 +80,7 @@ test("new: the tasks of a new project work, also with the documented second node
 test("new: works from a checkout with special characters in its path", async () => {
   await using project = new Project();
   const checkout = `${project.dir}/it's $HOME & all`;
-  copyCheckout(checkout);
+  await copyCheckout(project, checkout);
   const script = `${checkout}/main.ts`;
   const run = ["run", "--quiet", "-A", script, "new", "node"];
   assertEquals((await project.deno(run)).code, 0);
@@ -92,7 +93,7 @@ test("new: works from a checkout with special characters in its path", async () 
 
 test("new: a linked project needs no registry after the checkout's version changes", async () => {
   await using project = new Project();
-  copyCheckout(`${project.dir}/gyre`);
+  await copyCheckout(project, `${project.dir}/gyre`);
   await project.deno(["run", "--quiet", "-A", "gyre/main.ts", "new", "node"]);
   // No range matches this version, not even `*`.
   const config = JSON.parse(project.read("gyre/deno.json"));
@@ -119,7 +120,7 @@ Deno.writeFileSync("gyre/dist/" + Deno.args[0], pack(readFiles("gyre", ["templat
 
 test("new: a checkout announces each step of building a copy on stderr, before the step", async () => {
   await using project = new Project();
-  copyCheckout(`${project.dir}/gyre`);
+  await copyCheckout(project, `${project.dir}/gyre`);
   project.write("gyre/scripts/assets.ts", QUICK_BUILD);
   const create = (...args: string[]) =>
     project.deno(["run", "--quiet", "-A", "gyre/main.ts", "new", ...args]);

@@ -19,6 +19,7 @@ test("assets: a checkout reuses one until a source changes, and reports a failed
   ) {
     cpSync(new URL(name, root), `${checkout.dir}/${name}`, { recursive: true });
   }
+  await checkout.setUpCopy(".");
   Deno.mkdirSync(`${checkout.dir}/dist`);
   checkout.write("dist/playground.html", "built before");
   const write = () =>
