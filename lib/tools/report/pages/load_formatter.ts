@@ -9,8 +9,8 @@ interface Formatter {
 }
 
 /**
- * The longest wait for the libraries, in ms. A checkout of Gyre must first
- * download them, and that delays the verdict.
+ * The longest wait for the libraries, in ms. A checkout without set-up must
+ * first download them, and that delays the verdict.
  */
 const LOAD_MS = 10_000;
 
