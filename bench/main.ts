@@ -106,9 +106,6 @@ const FLAGS = {
   save: { help: "write the results to bench/results/SUITE.md" },
 } as const satisfies Flags;
 
-/** Names of benchmarks of the default suite that are accepted, but have no effect. */
-const IGNORED = /^(operations-1e[356]|steady|memory-1e[56]|stalls)$/;
-
 /** Returns the named items in the order of `all`; `undefined` if none is named. */
 function chosen(
   what: string,
@@ -177,10 +174,6 @@ async function bench(args: readonly string[]): Promise<number> {
   const name = isNamed ? args[0]! : "pending";
   const [does, load] = SUITES[name]!;
   const { default: suite } = await load();
-  const ignored = args.filter((arg) => IGNORED.test(arg));
-  if (ignored.length > 0) {
-    console.error(`bench: no effect: ${ignored.join(", ")}`);
-  }
   const entries = isNamed
     ? Object.entries(suite.benchmarks ?? {}).map((
       [name, { title, variants, long }],
@@ -203,7 +196,7 @@ async function bench(args: readonly string[]): Promise<number> {
       flags: FLAGS,
       positionals: true,
     },
-    args.slice(isNamed ? 1 : 0).filter((arg) => !ignored.includes(arg)),
+    args.slice(isNamed ? 1 : 0),
     async ({ values, positionals }) => {
       if (!isNamed) chosen("suite", positionals, Object.keys(SUITES));
       Deno.chdir(new URL("../", import.meta.url));

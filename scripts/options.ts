@@ -25,10 +25,7 @@ export function readTask<const T extends Flags>(
     if (!(error instanceof UsageError)) throw error;
     usageError(line, error.message);
   }
-  // Removed options have no help text, and stay out of the summary.
-  const common = Object.keys(line.flags).filter((name) =>
-    line.flags[name]?.help
-  );
+  const common = Object.keys(line.flags);
   console.log(formatHelp({ common, ...line }, Deno.args));
   Deno.exit(0);
 }

@@ -107,7 +107,17 @@ export async function assertRepaired(gyre: Gyre, entry: Entry): Promise<void> {
   const folder = folderFor(entry, entry.bug.repaired);
   const { code, stdout, stderr } = await gyre.run(folder, [
     ...entry.commands[0]!,
-    "--strict",
+    "--json",
   ]);
   assertEquals(code, 0, `the repaired node fails: ${stderr}${stdout}`);
+  // `--strict` would fail for these, but also for an entry's shorter test.
+  for (const line of stdout.trimEnd().split("\n")) {
+    const kinds = JSON.parse(line).reservations.map((
+      { kind }: { kind: string },
+    ) => kind);
+    const signsOfBugs = ["stuck", "mistake", "service-leak"].filter((kind) =>
+      kinds.includes(kind)
+    );
+    assertEquals(signsOfBugs, [], line);
+  }
 }

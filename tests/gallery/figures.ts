@@ -93,8 +93,7 @@ export function wrongFigures(run: StoredRun): string[] {
         Math.abs(+travelled + +waited - +whole) <= 1,
     ],
   ];
-  // This note is about the run before shrinking, which is not stored.
-  const words = wordsOf(run).replace(/Before shrinking, .*/g, "");
+  const words = wordsOf(run);
   return [
     ...Object.entries(pairs).filter(([, [said, counted]]) => said !== counted)
       .map(([name, [said, counted]]) => `${name} is ${said}, not ${counted}`),

@@ -8,26 +8,16 @@ import { CHECKS, ON_REQUEST } from "../harness/table.ts";
 import { test } from "../support/permissions.ts";
 import { everyNth } from "../support/form.ts";
 
-const tasks: Record<string, string | { command: string }> = config.tasks;
+const tasks: Record<string, { command: string }> = config.tasks;
 const ROWS = { ...CHECKS, ...ON_REQUEST };
 
-Deno.test("deno task lists the main tasks first, and the aliases last", () => {
+Deno.test("deno task lists the main tasks first", () => {
   assertEquals(Object.keys(tasks).slice(0, 4), [
     "demo",
     "test",
     "install",
     "playground",
   ]);
-  const isAlias = Object.values(tasks).map((task) => typeof task === "string");
-  assertEquals(isAlias.indexOf(true), isAlias.lastIndexOf(false) + 1);
-});
-
-Deno.test("every alias of deno task verify names a check", () => {
-  const named = Object.values(tasks).flatMap((task) =>
-    /^deno task --quiet verify (.*)/.exec(String(task))?.[1] ?? []
-  );
-  assert(named.length > 0);
-  assertEquals(named.filter((name) => !(name in ROWS)), []);
 });
 
 Deno.test("every task that starts main.ts runs the set-up first, also in a project", () => {
@@ -96,32 +86,11 @@ test("deno task verify passes on a check's arguments and exit code, and refuses 
   );
 });
 
-test("removed options are accepted with a message that they have no effect", async () => {
-  for (
-    const [script, args, told] of [
-      [
-        "tests/harness/mutants/main.ts",
-        "--suite core --list",
-        "--suite has no effect",
-      ],
-      ["bench/main.ts", "steady --help", "no effect: steady"],
-    ] as const
-  ) {
-    const { code, stderr } = await outcome(
-      [Deno.execPath(), "run", "-A", script, ...args.split(" ")],
-      { cwd: root },
-    );
-    assertEquals(code, 0, stderr);
-    assertStringIncludes(stderr, told);
-  }
-});
-
-test("a task's -h prints a summary, without the removed options", async () => {
+test("a task's -h prints a summary", async () => {
   const { stdout } = await outcome(
     [Deno.execPath(), "run", "-A", "tests/harness/mutants/main.ts", "-h"],
     { cwd: root },
   );
   assertStringIncludes(stdout, "--help' for all options and details.");
   assertStringIncludes(stdout, "--list");
-  assert(!stdout.includes("--suite"), stdout);
 });

@@ -1,4 +1,5 @@
 /** A project in a temporary directory, without access to JSR. */
+import { dirname } from "node:path";
 import { documented } from "./documented.ts";
 import { type Outcome, outcome } from "./outcome.ts";
 import { root } from "./root.ts";
@@ -12,6 +13,7 @@ export class Project implements AsyncDisposable {
 
   /** Writes a file. */
   write(name: string, text: string): void {
+    Deno.mkdirSync(dirname(`${this.dir}/${name}`), { recursive: true });
     Deno.writeTextFileSync(`${this.dir}/${name}`, text);
   }
 

@@ -15,6 +15,7 @@ import {
 } from "./command.ts";
 import { commonValues } from "./common_values.ts";
 import { withExercise } from "./exercise.ts";
+import { printRefusal } from "./json_without_run.ts";
 import { withNodeAsBin } from "./node_flag.ts";
 import { runOne } from "./run_one.ts";
 import { readSelection, type Selection } from "./selection.ts";
@@ -27,32 +28,45 @@ export function eachChallenge<T extends Flags, Options>(
 ): Promise<number> {
   const { line, exitCodes = EXIT_CODES } = command;
   const running = runCommand(line, words, async (given) => {
-    refuseCommandAsBin(commonValues(given).bin ?? "", {
-      start: command.typed ?? line.name,
-      flags: line.flags,
-      args: words,
-    });
-    const typed = withNodeAsBin(given, words);
-    const selection = readSelection(command, typed);
-    if (command.watch && commonValues(selection.parsed).watch) {
-      await command.watch(selection.parsed, typed);
-      return exitCodes.interrupted;
-    }
-    for (const text of findTypos(selection)) {
-      console.error(`${line.name}: ${text}`);
-    }
-    const workshop = createWorkshop(command);
-    if (selection.ignored) workshop.warn(describeIgnored(selection.ignored));
-    const selections = command.findsExercise
-      ? await withExercise(command, selection, typed, workshop)
-      : [selection];
-    const grade = await runInTurn(command, selections, workshop)
-      .catch((error) => {
-        throw withSaveCommand(error, selection, workshop.gyre);
+    let selection: Selection<T> | undefined;
+    try {
+      refuseCommandAsBin(commonValues(given).bin ?? "", {
+        start: command.typed ?? line.name,
+        flags: line.flags,
+        args: words,
       });
-    return exitCodes[grade];
+      const typed = withNodeAsBin(given, words);
+      selection = readSelection(command, typed);
+      return exitCodes[await runSelection(command, selection, typed)];
+    } catch (error) {
+      if (commonValues(given).json) printRefusal(error, selection?.table?.ids);
+      throw error;
+    }
   });
   return unlessInterrupted(running, exitCodes.interrupted);
+}
+
+/** Runs or watches what the user has selected, and returns the worst grade. */
+async function runSelection<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  selection: Selection<T>,
+  typed: readonly string[],
+): Promise<Grade> {
+  if (command.watch && commonValues(selection.parsed).watch) {
+    await command.watch(selection.parsed, typed);
+    return "interrupted";
+  }
+  for (const text of findTypos(selection)) {
+    console.error(`${command.line.name}: ${text}`);
+  }
+  const workshop = createWorkshop(command);
+  if (selection.ignored) workshop.warn(describeIgnored(selection.ignored));
+  const selections = command.findsExercise
+    ? await withExercise(command, selection, typed, workshop)
+    : [selection];
+  return await runInTurn(command, selections, workshop).catch((error) => {
+    throw withSaveCommand(error, selection, workshop.gyre);
+  });
 }
 
 /** Returns warnings about arguments for the program that the user probably meant as challenges. */

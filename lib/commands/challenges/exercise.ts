@@ -40,7 +40,9 @@ export async function withExercise<T extends Flags, Options>(
   detect: typeof detectExerciseRole = detectExerciseRole,
 ): Promise<Selection<T>[]> {
   const { given, positionals } = parseWithoutHelp(command.line, typed);
-  const isDecided = positionals.length > 0 || usual.programs.size > 0 ||
+  const hasProgram = usual.parsed.given.includes("bin");
+  const isDecided = !hasProgram || positionals.length > 0 ||
+    usual.programs.size > 0 ||
     given.some((name) => DECIDING_FLAGS.includes(name));
   if (isDecided) return [usual];
   const args = withArguments(typed, ["-w", "callbacks"]);

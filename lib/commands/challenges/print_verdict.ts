@@ -19,6 +19,7 @@ import { stringifyExact } from "../../util/exact_json.ts";
 import { linesAfterPass, nextStepLines } from "../suggestions/next_steps.ts";
 import { attempt } from "./attempt.ts";
 import type { ChallengeCommand, Output, Task, TaskResult } from "./command.ts";
+import { jsonOfPlainResult } from "./json_without_run.ts";
 import { mayBeUnloadable } from "./substitute.ts";
 import { closingRows, openingRows, storyRows } from "./verdict_rows.ts";
 
@@ -98,8 +99,9 @@ function printRest<T extends Flags, Options>(
   const details = detailsLines(result);
   const nextSteps = nextStepLines(result, gyre, isVerbose);
   if (isJson) {
-    const json = resultJson(result);
-    if (json) console.log(stringifyExact(json));
+    console.log(
+      stringifyExact(resultJson(result) ?? jsonOfPlainResult(result)),
+    );
     for (const text of [...details, ...nextSteps]) console.error(text);
   } else if (hasOpening) {
     // A watch searches by itself, and its own last line says what failed.

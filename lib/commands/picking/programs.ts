@@ -139,8 +139,11 @@ function pickWithoutChallenge(
   const isTrusted = only !== undefined && !only.isTool && !only.isDoubtful;
   const program = isTrusted ? only : findMainProgram(files);
   if (!program) {
-    const advice = adviceOn(runnable.map(({ path }) => path));
-    throw new ProgramError(`the program in ${bin} is unclear: ${advice}`);
+    const paths = runnable.map(({ path }) => path);
+    throw new ProgramError(
+      `the program in ${bin} is unclear: ${adviceOn(paths)}`,
+      paths,
+    );
   }
   if (program.path !== bin) warn(`the program is ${program.path}`);
   return preferNewerSource(program.path, bin, warn);

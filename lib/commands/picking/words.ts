@@ -46,8 +46,13 @@ export class UnclearProgram extends ProgramError {
   readonly challenge: string;
   readonly candidate: string;
 
-  constructor(message: string, challenge: string, candidate: string) {
-    super(message);
+  constructor(
+    message: string,
+    challenge: string,
+    candidate: string,
+    candidates: readonly string[],
+  ) {
+    super(message, candidates);
     this.challenge = challenge;
     this.candidate = candidate;
   }
@@ -60,7 +65,7 @@ export function unclearProgramError(
 ): ProgramError {
   const advice = adviceOn(candidates);
   const problem = `the program for challenge ${id} is unclear: ${advice}`;
-  return new UnclearProgram(problem, id, candidates[0]);
+  return new UnclearProgram(problem, id, candidates[0], candidates);
 }
 
 /** Creates the error for a folder in which no program is named after the challenges. */
@@ -80,8 +85,8 @@ export function noProgramError(
     `no program in ${bin} is named after ${challenges}: ${advice}`;
   const likely = files.find(isLikelyNode);
   return likely && isNonEmpty(ids)
-    ? new UnclearProgram(problem, ids[0], likely.path)
-    : new ProgramError(problem);
+    ? new UnclearProgram(problem, ids[0], likely.path, candidates)
+    : new ProgramError(problem, candidates);
 }
 
 /** Whether a program suits the example in an error: it reads its input, and belongs to no other challenge. */

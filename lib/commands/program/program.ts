@@ -13,7 +13,11 @@ import type {
   Variables,
 } from "../../tools/languages/runtime.ts";
 import { all } from "../../tools/languages/runtimes.ts";
-import { hasAny, isInside } from "../../tools/languages/shared/folders.ts";
+import {
+  hasAny,
+  isFile,
+  isInside,
+} from "../../tools/languages/shared/folders.ts";
 import {
   notInPath,
   ProgramError,
@@ -155,7 +159,10 @@ function findCommand(named: NamedProgram): Program {
   if (script) {
     return scriptWithImportRoot(named, script) ?? scriptCommand(named, script);
   }
-  if (problem) throw new ProgramError(problem + adviseOnShellCommand(bin));
+  if (problem) {
+    const candidates = isFile(path) ? undefined : [];
+    throw new ProgramError(problem + adviseOnShellCommand(bin), candidates);
+  }
   return executableWithImportRoot(named) ??
     { ...commandForProgram(path, args), ...describeStaleBuild(path) };
 }

@@ -8,17 +8,12 @@ import { readFileSync } from "node:fs";
 import { legacyHookDecode } from "npm:@exodus/bytes@1.16.0/encoding-lite.js";
 
 /**
- * Returns a file's text. It is UTF-8, unless a byte order mark says UTF-16. Bytes
+ * Returns a file's text, in the encoding that its byte order mark names. Bytes
  * that can't be decoded become U+FFFD.
- *
- * @throws {Error} The file can't be read, or has another encoding.
  */
 export function readUserText(path: string): string {
-  const text = legacyHookDecode(readFileSync(path));
-  if (text.slice(0, 2).includes("\0")) {
-    throw new Error(
-      "it has zero bytes, like UTF-16 without a byte order mark. Save the file as UTF-8",
-    );
-  }
-  return text;
+  const bytes = readFileSync(path);
+  // Without a mark, a zero byte shows UTF-16, because these files start with ASCII.
+  const unmarked = ["utf-16be", "utf-16le"].find((_, at) => bytes[at] === 0);
+  return legacyHookDecode(bytes, unmarked);
 }

@@ -1,5 +1,7 @@
 /** Reads the arguments that `gyre sim` treats alike for programs and for nodes in the simulator. */
+import { programsIn } from "../../tools/languages/programs.ts";
 import { isFile } from "../../tools/languages/shared/folders.ts";
+import { hasGyreManifest } from "../../tools/languages/shared/own_files.ts";
 import type { SearchPlan } from "../../tools/search/plan.ts";
 import { flagsWithTrait, UsageError } from "../../util/command_line.ts";
 import { isChallengeWord } from "../challenges/arguments.ts";
@@ -8,21 +10,35 @@ import { locateSaved } from "../saved/location.ts";
 import {
   DEFAULT_SECONDS,
   DEFAULT_SEEDS,
+  NODE_VARIANTS,
   type Parsed,
   SIM,
   type Trait,
 } from "./flags.ts";
 
+/** The look for a program must be quick even in a home folder. */
+const MAX_FOLDERS = 100;
+
 /**
- * Whether a command line without `--bin` means the user's programs. Without a challenge,
- * it means Gyre's own nodes, unless there is a `gyre.json`.
+ * Whether a command line without `--bin` means the user's programs. It means Gyre's own
+ * nodes only if it names them, or if the folder has no program.
  */
-export function needsBin({ given, positionals }: Parsed): boolean {
+export function needsBin({ given, positionals, values }: Parsed): boolean {
   if (given.includes("node")) return false;
   if (positionals.some(isChallengeWord)) return true;
-  return !given.includes("workload") &&
+  const namesOwnNodes = given.includes("replay") ||
+    NODE_VARIANTS.includes(values.workload ?? "");
+  if (namesOwnNodes) return false;
+  const usesSaved = !given.includes("workload") &&
     flagsWithTrait(SIM.flags, "not-with-bin", given).length === 0 &&
     isFile(locateSaved(".").path);
+  return usesSaved || hasProgramHere();
+}
+
+/** Whether the current folder has anything that may be a node, even if it is too broken to look like one. */
+function hasProgramHere(): boolean {
+  // The programs in a clone of Gyre are its own.
+  return !hasGyreManifest(".") && programsIn(".", MAX_FOLDERS).length > 0;
 }
 
 /**

@@ -69,6 +69,7 @@ export function simCommand(simWords: string, gyre?: string): SimCommand {
     gyre,
     typed: simWords,
     needsBin,
+    findsExercise: true,
     async prepare(request, workshop) {
       const { values } = request.parsed;
       const invocation = startInvocation(
@@ -89,7 +90,7 @@ export function simCommand(simWords: string, gyre?: string): SimCommand {
         },
         test,
         needs: "machine",
-        notice: describeOwnNodes(request.parsed, simWords),
+        notice: describeOwnNodes(request.parsed),
         errorGrade: prepared.plan.noVerdictGrade,
       };
     },

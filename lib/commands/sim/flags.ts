@@ -68,9 +68,8 @@ const SHOWS_RUN = ["not-with-bin", "needs-one-seed", "not-repeated"] as const;
 const IN_DIAGRAM = ["not-with-bin", "needs-diagram", "not-repeated"] as const;
 
 /** The scenarios that run a workload against another of Gyre's nodes. */
-const NODE_VARIANTS = Object.keys(SCENARIOS)
-  .filter((name) => /-(raft|proxy)$/.test(name))
-  .join(", ");
+export const NODE_VARIANTS: readonly string[] = Object.keys(SCENARIOS)
+  .filter((name) => /-(raft|proxy)$/.test(name));
 
 /** The values of `--faults` without `--bin`. A user's node gets the last two only if they are named. */
 export const SIMULATOR_FAULTS = [
@@ -96,7 +95,7 @@ const OWN_FLAGS = {
   node: {
     value: "FILE",
     help:
-      'a node of Gyre\'s library: FILE exports a function "setUp", and may export "workload". If you name no challenge or program, and have no gyre.json, Gyre tests its own nodes',
+      'a node of Gyre\'s library: FILE exports a function "setUp", and may export "workload". In a folder without a program, Gyre tests its own nodes unless you name a challenge, --bin or --node',
     // Lets the user override the --node that a project's sim task passes.
     repeat: "last",
   },
@@ -104,7 +103,9 @@ const OWN_FLAGS = {
     short: "w",
     value: "NAME",
     help:
-      `${TEST.flags.workload.help}. Without --bin, these names select Gyre's nodes that use Raft, or that keep their data in the lin-kv service: ${NODE_VARIANTS}`,
+      `${TEST.flags.workload.help}. Without --bin, these names select Gyre's nodes that use Raft, or that keep their data in the lin-kv service: ${
+        NODE_VARIANTS.join(", ")
+      }`,
     traits: ["in-link"],
   },
   nodes: {

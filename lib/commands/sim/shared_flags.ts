@@ -1,7 +1,7 @@
 /** Reads the flags that `gyre sim` shares with `gyre test`. */
 import type { TestOptions } from "../../tools/runner/options.ts";
 import type { SearchedChallenge } from "../../tools/search/beyond_challenge.ts";
-import { givenValues, oneOf } from "../../util/command_line.ts";
+import { flagsWithTrait, givenValues, oneOf } from "../../util/command_line.ts";
 import { TEST, type TestValues } from "../test_options/flags.ts";
 import {
   readTestCommand,
@@ -73,8 +73,13 @@ export function describeChallenge(
   added: readonly string[],
 ): SearchedChallenge | undefined {
   if (!challenge) return undefined;
+  const ignored = flagsWithTrait(TEST.flags, "ignored-by-sim");
+  const weakened = challenge.weakened?.filter((name) =>
+    !ignored.includes(name)
+  );
   return {
     ...challenge,
+    weakened: weakened?.length ? weakened : undefined,
     clientsPerNode: Math.ceil(concurrency / nodeIds.length),
     addedFaults: added.filter((kind) => !nemesis.some((own) => own === kind)),
   };

@@ -1,5 +1,6 @@
 /** The commands that record a program in `gyre.json`. */
-import { type Flags, UsageError } from "../../util/command_line.ts";
+import { ProgramError } from "../../tools/languages/shared/program_errors.ts";
+import type { Flags } from "../../util/command_line.ts";
 import { plainText } from "../../util/plain_text.ts";
 import { leadingChallenges, singleRequest } from "../challenges/arguments.ts";
 import { commonValues } from "../challenges/common_values.ts";
@@ -44,9 +45,10 @@ export function withSaveCommand<T extends Flags>(
   gyre: string,
 ): unknown {
   if (!(error instanceof UnclearProgram)) return error;
-  const { message, challenge, candidate } = error;
+  const { message, challenge, candidate, candidates } = error;
   const command = createSaveCommand(selection, gyre)(challenge, candidate);
-  return new UsageError(
+  return new ProgramError(
     `${message}. To record your choice, for example:\n  ${command}`,
+    candidates,
   );
 }

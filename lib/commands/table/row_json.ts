@@ -1,10 +1,8 @@
 /** The results of several challenges with `--json`: a line of JSON for each row. */
 import { runOf } from "../../tools/report/terminal/command_result.ts";
-import {
-  resultJson,
-  resultText,
-} from "../../tools/report/terminal/result_text.ts";
+import { resultJson } from "../../tools/report/terminal/result_text.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
+import { jsonOfPlainResult } from "../challenges/json_without_run.ts";
 import { type EndedRow, endingOfTest, hasEnded, type Row } from "./row.ts";
 
 /** Returns a function that prints the rows that have ended since its last call, in the table's order. */
@@ -23,11 +21,10 @@ export function createJsonPrinter(rows: readonly Row[]): () => void {
 export function formatRowAsJson(row: EndedRow): string {
   const { id, program, result, unconfirmed, candidates } = row;
   const { grade, reservations } = endingOfTest(row);
-  const errorLines = result.kind === "error" ? result.error.split("\n") : [];
   const outcome = resultJson(result) ?? {
+    ...jsonOfPlainResult(result),
     verdict: row.untestedReason ?? "unknown",
     candidates,
-    text: [result.summary, ...resultText(result), ...errorLines],
   };
   const unconfirmedRun = unconfirmed ? runOf(unconfirmed) : undefined;
   return stringifyExact({

@@ -281,7 +281,7 @@ const FLAGS = {
   },
   strict: {
     help:
-      "let stuck nodes and hints about mistakes fail the test, although Maelstrom accepts them",
+      "let stuck nodes and hints about mistakes fail the test, although Maelstrom accepts them. A challenge also fails if an option can make it easier, even one from gyre.json",
     traits: ["neutral", "needs-challenge"],
   },
   "fail-fast": {

@@ -21,6 +21,7 @@ import {
   checkProgramArguments,
   refuseCountAsIds,
 } from "./typos.ts";
+import { weakenedFlags } from "./weakened.ts";
 
 /** The challenge of a command line, and the arguments for its program. */
 export type TestWords = Pick<Request<Flags>, "challenge"> & {
@@ -98,7 +99,7 @@ export function readTestCommand(
   ];
   const challenge = id === undefined
     ? undefined
-    : { id, changed: changedFlags(given, values, defaults) };
+    : compareWithOfficial(id, given, values, nodeIds);
   const namesTest = id !== undefined || given.includes("workload") ||
     given.includes("samples");
   return {
@@ -116,6 +117,25 @@ export function readTestCommand(
       ...runOptions(values, nodeIds),
     },
   };
+}
+
+/** Finds the ways in which the given flags change a challenge. */
+function compareWithOfficial(
+  id: string,
+  given: readonly string[],
+  values: TestValues,
+  nodeIds: readonly string[],
+): ChosenChallenge {
+  const { workload } = values;
+  const official = defaultsOf({}, id);
+  const changed = changedFlags(given, values, official);
+  const weakened = weakenedFlags(
+    id,
+    changed,
+    { workload, ...runOptions(values, nodeIds) },
+    { workload, ...runOptions(official, readNodeIds(official)) },
+  );
+  return weakened.length > 0 ? { id, changed, weakened } : { id, changed };
 }
 
 /** Returns the program as the user has typed it, before Gyre resolves it. */

@@ -181,7 +181,7 @@ function guessLowCountReason(
     };
   }
   const lowCounts = counts.filter(isTooLow);
-  if (lowCounts.every(omitsOwnCallback)) {
+  if (lowCounts.every(omitsOwnCallback) && !counts.some(includesOwnCallback)) {
     return {
       text:
         "'pending' must include the callback that the request has registered",
@@ -208,6 +208,13 @@ function guessLowCountReason(
       `a callback was removed after ${age} or less, but none may expire before 2.0 s`,
     mistake: "expires-early",
   };
+}
+
+/** Whether a count is so high that it must include the RPC that the same request triggered. */
+function includesOwnCallback(
+  { entry, reportedCount, maxPendingCount }: CallbackCount,
+): boolean {
+  return entry.f === "fire" && reportedCount >= maxPendingCount;
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Reduces a failing simulation to a smaller one. */
 import { copyData } from "../../util/copy_data.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
+import { isSameProblem } from "../checkers/same_problem.ts";
 import { MIN_ELECTION_NODES } from "../elections/draw_plan.ts";
 import type { InterventionAction } from "./cluster/intervention.ts";
 import {
@@ -49,8 +50,8 @@ export interface ShrinkOptions {
    */
   maxMs?: number;
   /**
-   * Called with the options of each smaller simulation in which the same check
-   * fails. Resolve with `true` to keep that simulation, or `false` to discard
+   * Called with the options of each smaller simulation that fails in the same
+   * way. Resolve with `true` to keep that simulation, or `false` to discard
    * it.
    */
   accepts?: (options: SimulationOptions) => Promise<boolean>;
@@ -62,11 +63,12 @@ export interface ShrinkOptions {
 }
 
 /**
- * Finds a smaller simulation in which the same check fails. It first tries to
+ * Finds a smaller simulation that fails in the same way. It first tries to
  * remove all faults, then nodes, operations and single faults. Lists are reduced
  * by halves, quarters, and so on, as in delta debugging (Zeller and Hildebrandt, 2002).
  *
- * If several checks fail, only the most important violation is compared: the
+ * A run fails in the same way if the same check fails, and its violation has the same
+ * `kind`, `mistake`, `proof` and `type`. If several checks fail, only the most important violation is compared: the
  * first of the workload's checks, or else the first of all.
  *
  * @param options The options of a failing simulation. `onTrace` and `onLog` are dropped.
@@ -88,13 +90,13 @@ export async function shrink(
     options,
   );
   const result = await new Simulation(silentOptions).run();
-  const check = rankViolations(result)[0]?.check;
-  if (check === undefined) {
+  const [violation] = rankViolations(result);
+  if (violation === undefined) {
     throw new Error(
       `Cannot shrink: seed ${result.seed} has no violation with these options`,
     );
   }
-  const shrinker = new Shrinker(check, budget, callbacks, {
+  const shrinker = new Shrinker(violation, budget, callbacks, {
     options: silentOptions,
     result,
   });
@@ -253,24 +255,24 @@ interface Callbacks {
 
 type FailingRun = Pick<ShrunkSoFar, "options" | "result">;
 
-/** Tries smaller simulations, and keeps the smallest in which one check still fails. */
+/** Tries smaller simulations, and keeps the smallest that still has one violation. */
 class Shrinker {
   best: FailingRun;
   /** The number of simulations run, including the original one. */
   runs = 1;
   /** The limit that has ended the search, if any. */
   cutShort: string | undefined;
-  readonly #failingCheck: string;
+  readonly #violation: Violation;
   readonly #budget: Budget;
   readonly #callbacks: Callbacks;
 
   constructor(
-    failingCheck: string,
+    violation: Violation,
     budget: Budget,
     callbacks: Callbacks,
     best: FailingRun,
   ) {
-    this.#failingCheck = failingCheck;
+    this.#violation = violation;
     this.#budget = budget;
     this.#callbacks = callbacks;
     this.best = best;
@@ -345,17 +347,15 @@ class Shrinker {
   }
 
   /**
-   * Runs the simulation with changed options, and keeps them if the same check
-   * fails and `accepts` doesn't reject them. Returns whether it kept them.
+   * Runs the simulation with changed options, and keeps them if it fails in the
+   * same way and `accepts` doesn't reject them. Returns whether it kept them.
    */
   async #tryChange(change: Partial<SimulationOptions>): Promise<boolean> {
     if (this.#stopIfLimitReached()) return false;
     this.runs++;
     const options = { ...this.best.options, ...change };
     const result = await new Simulation(options).run();
-    const failsSameCheck =
-      rankViolations(result)[0]?.check === this.#failingCheck;
-    const isKept = failsSameCheck &&
+    const isKept = isSameProblem(this.#violation, rankViolations(result)[0]) &&
       (await this.#callbacks.accepts?.(copyOptions(options)) ?? true);
     if (isKept) this.best = { options, result };
     // The next simulation would blame its nodes for a rejection that isn't awaited.

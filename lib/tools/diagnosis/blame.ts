@@ -20,7 +20,11 @@ import type {
 import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
 import type { Rejection } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
-import { findCrash, findExit } from "./analysis/node_error.ts";
+import {
+  findCrash,
+  findExit,
+  findSilencingError,
+} from "./analysis/node_error.ts";
 import { listProblems } from "./analysis/problems.ts";
 import type { Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
@@ -87,6 +91,7 @@ function blameCauseOrError(run: Case): BlameWithFilter | undefined {
   // error: always, or only if the error was in another node.
   const outranksError = cause ? ALL_RULES[cause.kind].outranksError : undefined;
   if (!threadError || outranksError === "always") return blame;
+  if (findSilencingError(result)) return blame;
   const { node, atMs } = threadError;
   // Both point to one node, so the error only adds its time and its log.
   if (node === blame?.node) return { ...blame, atMs, filter: { ends: [node] } };

@@ -18,8 +18,12 @@ import { runtimeAt } from "../process/stack_signals.ts";
 import { USAGE } from "../runner/log_errors.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
-import { findDeadThread, findExit, shortened } from "./analysis/node_error.ts";
-import { findLoggedError } from "./analysis/problems.ts";
+import {
+  findExit,
+  findLoggedError,
+  findSuspectThread,
+  shortened,
+} from "./analysis/node_error.ts";
 import { findRemedy } from "./analysis/remedies.ts";
 import {
   expectsPromptReplies,
@@ -66,7 +70,7 @@ export function failureNotes(run: Case, options: TestOptions): Note[] {
   ].sort((a, b) => rankNote(a) - rankNote(b));
   // After a thread has died, suggest only the fix for its error: the node may have the right logic,
   // and only have lost the thread that runs it.
-  const hasDeadThread = findDeadThread(result) !== undefined;
+  const hasDeadThread = findSuspectThread(result) !== undefined;
   const isOtherFix = ({ label, kind }: Note) =>
     label === "Fix" && !FIXES_OF_ERRORS.includes(kind);
   return hasDeadThread ? notes.filter((note) => !isOtherFix(note)) : notes;

@@ -4,6 +4,7 @@
  */
 import type { BlindSpot, Coverage, Frame, Runtime } from "./runtime.ts";
 import { atLocks } from "./shared/blind_spots.ts";
+import { ANY_NEWLINE } from "./shared/line_breaks.ts";
 import { mutexSites } from "./shared/machine_code.ts";
 import { LIBRARY, nativeFrame } from "./shared/native_frames.ts";
 
@@ -23,7 +24,11 @@ const DATA_RACES: BlindSpot = {
 /** The runtime for C and C++. It accepts any ELF file. */
 export const c: Runtime = {
   name: "C and C++",
-  sources: { endings: ["c", "cc", "cpp", "h", "hpp"], isCompiled: true },
+  sources: {
+    endings: ["c", "cc", "cpp", "h", "hpp"],
+    isCompiled: true,
+    lineBreak: ANY_NEWLINE,
+  },
   recognizes: ({ has }) => has("\x7fELF"),
   blindSpots,
   races: {

@@ -14,7 +14,11 @@ const PLACE = /^\s+at .*?\) in (.+):line (\d+)$/;
 /** The runtime for .NET. */
 export const dotnet: Runtime = {
   name: ".NET",
-  sources: { endings: ["cs", "fs"], isCompiled: true },
+  sources: {
+    endings: ["cs", "fs"],
+    isCompiled: true,
+    lineBreak: /\r\n|[\r\n\u0085\u2028\u2029]/,
+  },
   recognizes: ({ name, has }) => name === "dotnet" || has("hostfxr_main"),
   blindSpots: (search) => betweenThreads(search, "n++"),
   scripts: {

@@ -68,6 +68,10 @@ export interface SourceKind {
   endings: readonly string[];
   /** Whether a build of the files runs, which may be older than they are. */
   isCompiled: boolean;
+  /** Matches the end of a line. By default, only a line feed does. */
+  lineBreak?: RegExp;
+  /** Whether the number of a line in a file depends on the tool that runs it. */
+  hasUnclearLines?(file: string, text: string): boolean;
 }
 
 /** Environment variables, by name. */

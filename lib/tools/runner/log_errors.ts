@@ -19,6 +19,8 @@ const KEPT_STACK_LINES = 200;
  * announces it. Other threads log meanwhile.
  */
 const THREAD_ENTRIES = 50;
+/** The number of uncaught errors that are kept for each process. */
+const KEPT_THREAD_ERRORS = 20;
 /**
  * An error without a stack explains a crash only if it is among this many last
  * entries.
@@ -57,17 +59,26 @@ export interface LoggedError {
   stack?: Stack;
 }
 
-/** An uncaught error that has ended a thread or a task, but not its process. */
-export interface ThreadError extends LoggedError {
+/** An error in the log of a node. */
+export interface TimedError extends LoggedError {
   node: string;
   atMs: number;
+  /** Whether the node answered its clients until this error, and then left one without a reply. */
+  silences?: true;
+}
+
+/** An uncaught error that has ended a thread or a task, but not its process. */
+export interface ThreadError extends TimedError {
   /** Whether it has certainly ended a thread, and not just a task. */
   endsThread?: true;
 }
 
-/** A line, the stack below it, and the time of its last line. */
+/** A line, and the stack below it. */
 interface Entry {
   lines: NonEmpty<string>;
+  /** The time of the first line. */
+  startMs: number;
+  /** The time of the last line. */
   atMs: number;
 }
 
@@ -76,38 +87,33 @@ export class LogErrors {
   /** The time of the process's latest message, in ms. */
   sentMs = -Infinity;
   readonly #entries = new Latest<Entry>(KEPT_ENTRIES);
-  /** The entries from the first uncaught error of a thread on. */
-  #threadEntries: Entry[] | undefined;
+  /** For each of the first uncaught errors of threads, the entries from its heading on. */
+  readonly #threadEntries: NonEmpty<Entry>[] = [];
 
-  /**
-   * Adds a line. Returns whether it announces the first uncaught error of a
-   * thread.
-   */
-  add(line: string, atMs = 0): boolean {
+  /** @param isUnderTest Is false while Gyre ends the process, which may make its threads fail. */
+  add(line: string, atMs = 0, isUnderTest = true): void {
     const { last } = this.#entries;
-    if (last && STACK_LINE.test(line)) {
-      addStackLine(last, line, atMs);
-      return false;
-    }
-    const entry: Entry = { lines: [line], atMs };
+    if (last && STACK_LINE.test(line)) return addStackLine(last, line, atMs);
+    const entry: Entry = { lines: [line], startMs: atMs, atMs };
     this.#entries.add(entry);
-    const isFirst = this.#threadEntries === undefined && IN_THREAD.test(line);
-    if (isFirst) this.#threadEntries = [];
-    if (this.#threadEntries && this.#threadEntries.length < THREAD_ENTRIES) {
-      this.#threadEntries.push(entry);
+    for (const entries of this.#threadEntries) {
+      if (entries.length < THREAD_ENTRIES) entries.push(entry);
     }
-    return isFirst;
+    const hasRoom = this.#threadEntries.length < KEPT_THREAD_ERRORS;
+    if (isUnderTest && hasRoom && IN_THREAD.test(line)) {
+      this.#threadEntries.push([entry]);
+    }
   }
 
-  /** Returns the first uncaught error of a thread. */
-  threadError(): LoggedError | undefined {
-    return findErrors(linesOf(this.#threadEntries ?? []))[0];
-  }
-
-  /** Whether the first uncaught error has certainly ended a thread. */
-  get hasEndedThread(): boolean {
-    const heading = this.#threadEntries?.[0]?.lines[0];
-    return heading !== undefined && ENDS_THREAD.test(heading);
+  /** Returns the first uncaught errors of threads. */
+  threadErrors(): Omit<ThreadError, "node">[] {
+    return this.#threadEntries.flatMap((entries) => {
+      const [error] = findErrors(linesOf(entries));
+      if (error === undefined) return [];
+      const [{ lines: [heading], startMs: atMs }] = entries;
+      const timed = { text: error.text, stack: error.stack ?? [], atMs };
+      return ENDS_THREAD.test(heading) ? { ...timed, endsThread: true } : timed;
+    });
   }
 
   /**
@@ -148,14 +154,21 @@ export class LogErrors {
     });
   }
 
-  /** Returns the first error among the kept entries, or else the last warning. */
-  warning(): LoggedError | undefined {
+  /** Returns the errors among the kept entries, caught or not. Without any, it returns the last warning. */
+  warnings(): Omit<TimedError, "node">[] {
     const entries = this.#entries.items;
-    const [error] = findErrors(linesOf(entries));
-    if (error) return error;
-    const warning = entries.map(({ lines }) => lines[0])
-      .findLast((line) => WARNING.test(line) || NAMES_ERROR.test(line));
-    return warning === undefined ? undefined : { text: warning.trim() };
+    const times = entries.flatMap(({ lines, startMs }) =>
+      lines.map(() => startMs)
+    );
+    const errors = findErrors(linesOf(entries))
+      .map(({ at, ...error }) => ({ ...error, atMs: times[at] ?? 0 }));
+    if (errors.length > 0) return errors;
+    const warning = entries.findLast(({ lines: [line] }) =>
+      WARNING.test(line) || NAMES_ERROR.test(line)
+    );
+    return warning
+      ? [{ text: warning.lines[0].trim(), atMs: warning.startMs }]
+      : [];
   }
 }
 

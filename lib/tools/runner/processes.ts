@@ -1,6 +1,7 @@
 /**
  * The nodes of a test as processes: their starts, signals, crashes and logs.
  */
+import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { join } from "node:path";
 import { isClient } from "../../testing/causes/messages/message.ts";
 import { IN_REAL_TIME } from "../process/guest.ts";
@@ -19,7 +20,8 @@ import {
   findFatalError,
 } from "./crash_words.ts";
 import { LastInputs } from "./last_inputs.ts";
-import { LogErrors, type LoggedError, type ThreadError } from "./log_errors.ts";
+import { LogErrors, type TimedError } from "./log_errors.ts";
+import { chooseError } from "./silencing_error.ts";
 import { LoggedMistakes } from "./logged_mistakes.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
@@ -79,12 +81,8 @@ export class Processes {
   readonly #ended = new Set<string>();
   /** The closed inputs and the crashes, as events of the trace. */
   readonly #events: TraceEvent[] = [];
-  /** The errors of each node's latest process. */
-  readonly #errors = new Map<string, LogErrors>();
-  /** The first process with an uncaught error in a thread. */
-  #withThreadError:
-    | { node: string; atMs: number; errors: LogErrors }
-    | undefined;
+  /** The errors of all processes so far, including those that a fault has ended. */
+  readonly #logs: { node: string; errors: LogErrors }[] = [];
   /** The first crash of any node. */
   #crash: NodeCrash | undefined;
   #heldBackLine: string | undefined;
@@ -151,7 +149,7 @@ export class Processes {
     const { bin, args, env } = this.#options;
     const { machine, network, logDirectory, unsupported } = this.#context;
     const errors = new LogErrors();
-    this.#errors.set(node, errors);
+    this.#logs.push({ node, errors });
     const onLog = this.#followLog(node, errors);
     return {
       file: bin,
@@ -199,10 +197,7 @@ export class Processes {
       const isDump = readDump(line);
       if (!isDump) {
         const atMs = machine.time.nowUs() / 1000;
-        const isThreadError = errors.add(line, atMs);
-        if (isThreadError && this.#isUnderTest(node)) {
-          this.#withThreadError ??= { node, atMs, errors };
-        }
+        errors.add(line, atMs, this.#isUnderTest(node));
       }
       this.mistakes.add(node, line);
       onLog?.(node, line, isDump);
@@ -281,37 +276,31 @@ export class Processes {
     return undefined;
   }
 
-  /** Returns an error in each node's log, or else its last warning. */
-  warnings(): Record<string, LoggedError> {
-    const warnings: Record<string, LoggedError> = {};
-    for (const [node, errors] of this.#errors) {
-      const warning = errors.warning();
+  /**
+   * Returns an error in the log of each node's latest process, or else its last warning.
+   *
+   * @param history The clients' operations, which show at which error a node fell silent.
+   */
+  warnings(history: readonly HistoryEntry[]): Record<string, TimedError> {
+    const latestLogs = new Map(
+      this.#logs.map(({ node, errors }) => [node, errors]),
+    );
+    const warnings: Record<string, TimedError> = {};
+    for (const [node, errors] of latestLogs) {
+      const logged = errors.warnings().map((error) => ({ ...error, node }));
+      const warning = chooseError(logged, history);
       if (warning) warnings[node] = warning;
     }
     return warnings;
   }
 
-  /** Returns the crashes so far, and the first uncaught error of a thread. */
-  errors(): NodeErrors {
-    const threadError = this.#threadError();
+  /** Returns the crashes so far, and the uncaught error of a thread that matters most. */
+  errors(history: readonly HistoryEntry[] = []): NodeErrors {
+    const uncaught = this.#logs.flatMap(({ node, errors }) =>
+      errors.threadErrors().map((error) => ({ ...error, node }))
+    ).sort((a, b) => a.atMs - b.atMs);
+    const threadError = chooseError(uncaught, history);
     return { pipeEvents: this.#events, threadError, crash: this.#crash };
-  }
-
-  /** Returns the first uncaught error of a thread in any node. */
-  #threadError(): ThreadError | undefined {
-    if (this.#withThreadError === undefined) return undefined;
-    const { node, atMs, errors } = this.#withThreadError;
-    const error = errors.threadError();
-    if (error === undefined) return undefined;
-    const threadError = {
-      node,
-      atMs,
-      text: error.text,
-      stack: error.stack ?? [],
-    };
-    return errors.hasEndedThread
-      ? { ...threadError, endsThread: true }
-      : threadError;
   }
 
   /**

@@ -12,7 +12,7 @@ import type {
 import type { RetryLoop } from "../../testing/causes/messages/retry_loop.ts";
 import type { TraceEvent } from "../../testing/trace/event.ts";
 import type { Lag } from "./lag.ts";
-import type { LoggedError, ThreadError } from "./log_errors.ts";
+import type { ThreadError, TimedError } from "./log_errors.ts";
 import type { LoggedMistake } from "./logged_mistakes.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { Rejection, SentMessage } from "./network.ts";
@@ -124,7 +124,7 @@ interface Traffic {
 
 /** The errors that have ended a node's thread, process or pipe. */
 export interface NodeErrors {
-  /** The first uncaught error of a thread. */
+  /** The uncaught error of a thread at which a node fell silent, or else the first one. */
   threadError?: ThreadError | undefined;
   /** The first crash of a node. */
   crash?: NodeCrash | undefined;
@@ -138,7 +138,7 @@ export interface NodeErrors {
 /** Further evidence from the nodes' logs, threads and files. */
 interface NodeEvidence {
   /** For each node, an error in its log, or else the last warning. */
-  warnings: Readonly<Record<string, LoggedError>>;
+  warnings: Readonly<Record<string, TimedError>>;
   /** The first warnings of Gyre's library about its wrong use. */
   mistakes?: readonly LoggedMistake[];
   /** The data races that the nodes' detectors have reported. */

@@ -548,7 +548,7 @@ export class TestRun {
     const outcome = failure === undefined
       ? combineOutcomes(findings)
       : "failed";
-    const { threadError, crash } = this.#processes.errors();
+    const { threadError, crash } = this.#processes.errors(history);
     const startMs = this.#startUs / 1000;
     const refusal = outcome === "valid" ? undefined : this.#processes.refusal();
     const verdict: Pick<TestResult, "outcome" | "failure" | "findings"> =
@@ -567,7 +567,7 @@ export class TestRun {
       rejections,
       causedFaults: this.#nemesis.faults,
       leadership: this.#elections?.leadership,
-      warnings: this.#processes.warnings(),
+      warnings: this.#processes.warnings(history),
       mistakes: this.#processes.mistakes.first,
       threadError: threadError &&
         { ...threadError, atMs: threadError.atMs - startMs },

@@ -19,6 +19,7 @@ export function shiftTimes(result: TestResult, startUs: number): void {
     if (message.arrivedUs !== undefined) message.arrivedUs -= startUs;
     if (message.againUs !== undefined) message.againUs -= startUs;
   }
+  for (const warning of Object.values(result.warnings)) warning.atMs -= startMs;
   for (const rejection of rejections) {
     if (rejection.atUs !== undefined) rejection.atUs -= startUs;
   }

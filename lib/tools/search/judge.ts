@@ -11,7 +11,6 @@ import {
   requestTypeOf,
 } from "../../testing/checkers/history.ts";
 import { hasIgnoredNode } from "../diagnosis/analysis/stuck.ts";
-import { provenCause } from "../diagnosis/case.ts";
 import type { TestResult } from "../runner/result.ts";
 import { raceText } from "../diagnosis/stacks/data_race.ts";
 import { findMixedUpRequests } from "./mixed_up_requests.ts";
@@ -176,44 +175,6 @@ export function failureKind(result: TestResult): string | undefined {
   if (failed) return `${failed.check}/${failed.kind}`;
   // The run has ended early, either before its first request or after it.
   return history.length === 0 ? "set-up" : "crash";
-}
-
-/**
- * Whether a shrunk run still proves the original failure's cause. This is
- * always true if the original had no proven cause.
- */
-export function keepsCause(
-  result: TestResult,
-  cause: string | undefined,
-): boolean {
-  return cause === undefined || provenCause(result) === cause;
-}
-
-/** Whether a shrunk run still shows why the original failed. */
-export function keepsEvidence(
-  result: TestResult,
-  original: { result: TestResult; demands: Demands },
-  cause: string | undefined,
-): boolean {
-  return keepsCause(result, cause) &&
-    keepsErrors(result, original.result, original.demands);
-}
-
-/**
- * Whether a shrunk run still has each way in which the demanded type of request
- * failed: each error code, and silence. Any part of a run without a success has
- * none either, so shrinking might otherwise keep only a follower's proper refusal.
- */
-function keepsErrors(
-  result: TestResult,
-  original: TestResult,
-  { mustSucceed }: Demands,
-): boolean {
-  const listCodes = ({ history }: TestResult) =>
-    history.filter((entry) => requestTypeOf(entry) === mustSucceed)
-      .map(({ code }) => code);
-  const kept = new Set(listCodes(result));
-  return listCodes(original).every((code) => kept.has(code));
 }
 
 /** Whether a run has not passed, for a reason other than a data race. */

@@ -3,6 +3,7 @@
  * shrink it, and compare it with runs within the limits of the challenge.
  */
 import { provenCause } from "../diagnosis/case.ts";
+import { strictText } from "../diagnosis/words/gap_words.ts";
 import type {
   SearchFacts,
   SearchResult,
@@ -10,7 +11,9 @@ import type {
 import { remedyMissingEntry } from "../diagnosis/analysis/missing_entry.ts";
 import type { Grade } from "../diagnosis/analysis/ending.ts";
 import {
+  findCrash,
   findLeadingError,
+  findSuspectThread,
   hasStack,
 } from "../diagnosis/analysis/node_error.ts";
 import {
@@ -37,7 +40,8 @@ import type {
   Smallest,
   Statistics,
 } from "./engine.ts";
-import { failureKind, hasOnlyRaces, keepsCause } from "./judge.ts";
+import { failureKind, hasOnlyRaces } from "./judge.ts";
+import { keepsCause } from "./same_failure.ts";
 import {
   describeElections,
   describePass,
@@ -214,6 +218,18 @@ export class Search {
     const hasSuccessfulWrite = seeds.withoutWrites < seeds.passed;
     if (outcome === "valid" && hasSuccessfulWrite) {
       const pass = await this.#describePass(chosen);
+      const { demands, challenge } = this.#plan;
+      if (demands.strict && challenge?.weakened) {
+        const lines = [
+          `Invalid: ${strictText({ challenge })}.`,
+          `${pass.verdict}.`,
+        ];
+        return {
+          outcome: "invalid",
+          lines,
+          reservations: listBuildWarnings(chosen.options),
+        };
+      }
       return statistics
         ? withStatistics(statistics, pass, chosen, seeds)
         : this.#concludePass(chosen, pass);
@@ -425,7 +441,8 @@ export class Search {
     if (run.options.forcesElections) return undefined;
     const { races = [], hasPauses } = run.result;
     const isThorough = this.#plan.isVerbose && races.length === 0;
-    if (hasStack(findLeadingError(run.result)) && !isThorough) {
+    const error = findCrash(run.result) ?? findSuspectThread(run.result);
+    if (hasStack(error) && !isThorough) {
       const notes = [...run.notes ?? [], SWITCH_NOT_TESTED];
       return hasPauses ? { ...run, notes } : undefined;
     }

@@ -1,5 +1,4 @@
 /** Describes and compares the short runs that `gyre sim` plays. */
-import { toFailureKey } from "../diagnosis/analysis/problems.ts";
 import { STORM_PER_REQUEST } from "../../testing/causes/detectors/storm.ts";
 import { MAX_QUOTED_LINE_LENGTH } from "../../testing/causes/phrases.ts";
 import { problemWords } from "../diagnosis/words/problem_words.ts";
@@ -37,15 +36,6 @@ export function isWorthShowing(result: TestResult): boolean {
   if (looping !== undefined || endlessLoop !== undefined) return true;
   const isStorm = tableOf(result).messagesPerRequest >= STORM_PER_REQUEST;
   return isStorm || listCauses(result).some(isFlood);
-}
-
-/** Returns a note if shrinking has changed the way in which the run fails. */
-export function changeLines(first: TestResult, small: TestResult): string[] {
-  if (toFailureKey(first) === toFailureKey(small)) return [];
-  const problem = problemText(first);
-  return [
-    `Before shrinking, this seed failed in another way, which may be a second bug: ${problem}.`,
-  ];
 }
 
 /**

@@ -3,7 +3,7 @@
  * than a pass.
  */
 import { listProblems } from "../diagnosis/analysis/problems.ts";
-import { changeLines, differenceLines, problemText } from "./short_run.ts";
+import { differenceLines, problemText } from "./short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import { type Race, raceKey, withoutEchoes } from "../runner/threads/races.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
@@ -19,7 +19,7 @@ import {
   statementLines,
 } from "../diagnosis/words/note.ts";
 import { separateRacesNote } from "../diagnosis/stacks/data_race.ts";
-import { findLeadingError } from "../diagnosis/analysis/node_error.ts";
+import { findNamedError } from "../diagnosis/analysis/node_error.ts";
 import { threadErrorNotes } from "../diagnosis/stacks/errors.ts";
 import { fileAndLine } from "../diagnosis/words/place_words.ts";
 import { sourceLine } from "../source/source_line.ts";
@@ -74,10 +74,9 @@ export function stepText(
 
 /** Says how a seed has failed, with the node's error and its source line if it has one. */
 export function earlyFailureLines({ seed, result }: Played): string[] {
-  const leading = findLeadingError(result);
-  // The problem already quotes a leading error.
-  const notes = leading ? [] : threadErrorNotes(result);
-  const [place] = (leading ?? result.threadError)?.stack ?? [];
+  const named = findNamedError(result);
+  const notes = named ? [] : threadErrorNotes(result);
+  const [place] = (named ?? result.threadError)?.stack ?? [];
   const code = sourceLine(place?.file, place?.line) ?? "";
   return [
     `Seed ${seed} fails: ${problemText(result)}.`,
@@ -152,7 +151,7 @@ function timelineTitle({ found, small }: Failure): string | undefined {
 
 /** Returns the facts about a failure that come from the search's other runs. */
 function failureRemarks(
-  { found, small, isCutShort, again, beyond }: Failure,
+  { small, isCutShort, again, beyond }: Failure,
   seeds: Seeds,
 ): string[] {
   const lines: string[] = [];
@@ -162,7 +161,6 @@ function failureRemarks(
   }
   lines.push(
     ...warmUpLines(small, seeds),
-    ...changeLines(found.result, small.result),
     ...beyond.remarks ?? [],
   );
   if (isCutShort) {

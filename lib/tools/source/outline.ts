@@ -7,10 +7,11 @@
 /** Matches the start of a comment's line, but not a private method such as `#send(`. */
 const COMMENT = /^(\/\/|\/\*|\*( |\/|$)|#(?![a-z]\w*\())/;
 /**
- * Matches a label such as `outer:`, whose indentation says nothing about the
- * nesting. Keywords such as `else:` look alike, but open blocks.
+ * Matches a label such as `outer:`, with or without a comment. Its indentation says
+ * nothing about the nesting. Keywords such as `else:` look alike, but open blocks.
  */
-const LABEL = /^(?!(else|try|except|finally|default):)\w+:$/;
+const LABEL =
+  /^(?!(else|try|except|finally|default):)[\p{L}\d_]+:\s*(\/\/.*|\/\*.*\*\/)?$/u;
 /**
  * Matches a line that belongs to the block above it: `}`, the `) {` of a long
  * signature, Ruby's `end` or Rust's `where`. `} else` opens a block of its own.

@@ -29,6 +29,7 @@ import {
   type SourceFile,
   type Sources,
 } from "./sources.ts";
+import { splitSource } from "./split_source.ts";
 
 /** A longer line is cut, in characters. */
 const MAX_LINE = 240;
@@ -82,9 +83,11 @@ export function readOwnSource(
     if (isNewerThanBuild || isDuringCommand(stats.mtimeMs, program)) {
       return "changed";
     }
+    const lines = readLines(path);
+    if (lines === undefined) return "unclear-lines";
     return {
       language: extname(path).slice(1),
-      lines: readLines(path).map(printableLine),
+      lines: lines.map(printableLine),
       mayDiffer: builtMs === "unknown",
     };
   } catch (error) {
@@ -95,9 +98,9 @@ export function readOwnSource(
 }
 
 /** Reads the lines of a file. A line break at its end starts no further line. */
-function readLines(path: string): string[] {
+function readLines(path: string): string[] | undefined {
   const text = new TextDecoder().decode(readFileSync(path));
-  return text.replace(/\r?\n$/, "").split(/\r?\n/);
+  return splitSource(path, text.replace(/\r?\n$/, ""));
 }
 
 /** Whether a path is a source file in the project of the tested program. */

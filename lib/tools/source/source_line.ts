@@ -1,6 +1,7 @@
 /** Quotes a single statement of the user's source, for use in a sentence. */
 import { shorten } from "../../util/shorten.ts";
 import { textOf } from "../languages/shared/folders.ts";
+import { splitSource } from "./split_source.ts";
 
 /** A longer quote is cut, in characters. */
 const MAX_LENGTH = 59;
@@ -10,7 +11,7 @@ const TRAILING_COMMA = /,(?=[)\]])/g;
 /** Returns the start of a file's line, without its indentation; `undefined` if it is missing. */
 export function sourceLine(file?: string, line?: number): string | undefined {
   if (file === undefined || line === undefined) return undefined;
-  return quoteLines(textOf(file).split("\n"), line);
+  return quoteLines(splitSource(file, textOf(file)) ?? [], line);
 }
 
 /** Like {@linkcode sourceLine}, but takes the lines of a file, and can join several. */

@@ -29,6 +29,7 @@ export type NoSource =
   | "unreadable"
   | "foreign"
   | "large"
+  | "unclear-lines"
   | "changed";
 
 /** A larger file is not quoted. */

@@ -7,6 +7,7 @@ import { textOf } from "../languages/shared/folders.ts";
 import { Functions } from "../source/functions.ts";
 import { printableLine } from "../source/own_source.ts";
 import { MAX_BYTES } from "../source/sources.ts";
+import { splitSource } from "../source/split_source.ts";
 
 /** The lines and the functions of a file. */
 export interface OutlinedFile {
@@ -22,7 +23,7 @@ export type SourceFiles = (file: string) => OutlinedFile;
 export function openSourceFiles(): SourceFiles {
   return memoized((file: string) => {
     const text = textOf(file);
-    const lines = text.split(/\r?\n/);
+    const lines = splitSource(file, text) ?? [];
     const outlined = text.length > MAX_BYTES ? [] : lines.map(printableLine);
     return { lines, functions: new Functions(file, outlined) };
   });

@@ -333,11 +333,13 @@ posixTest(
       '{"a":1,"text":["valid"],"reservations":[]}',
       `! ${details}`,
     ]);
-    for (const isJson of [false, true]) {
-      assertEquals(await verdictLines(() => error, { isJson }), [
-        "! gyre test: a bug",
-      ]);
-    }
+    assertEquals(await verdictLines(() => error, { isJson: false }), [
+      "! gyre test: a bug",
+    ]);
+    assertEquals(await verdictLines(() => error, { isJson: true }), [
+      '{"verdict":"unknown","passed":false,"reservations":[],"text":["no verdict","a bug"]}',
+      "! gyre test: a bug",
+    ]);
   },
 );
 

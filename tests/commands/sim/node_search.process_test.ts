@@ -78,7 +78,13 @@ test("sim: a challenge lists the faults that the user has added to its own", asy
     plan.cut,
     settings.choices.challenge?.clientsPerNode,
   ], [
-    { id: "3c", changed: [], clientsPerNode: 1, addedFaults: ["crash"] },
+    {
+      id: "3c",
+      changed: [],
+      weakened: undefined,
+      clientsPerNode: 1,
+      addedFaults: ["crash"],
+    },
     { strict: true, mustSucceed: "read" },
     undefined,
     undefined,

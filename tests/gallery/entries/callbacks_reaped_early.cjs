@@ -1,5 +1,7 @@
 #!/usr/bin/env node
 // $ gyre test -w callbacks
+// In the smallest run, the count is too low by only one:
+// $ gyre sim -w callbacks
 const input = require("node:readline").createInterface(process.stdin);
 
 const sentAt = new Map();

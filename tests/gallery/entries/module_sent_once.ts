@@ -1,7 +1,7 @@
 // $ gyre sim 3c --node module_sent_once.ts
 // This seed fails at a crash, which is no excuse:
 // $ gyre sim --node module_sent_once.ts -w broadcast --seed 125013888 --seeds 1
-// This one shrinks to a value that was never acknowledged:
+// Shrinking must not trade this for a value that was never acknowledged:
 // $ gyre sim --node module_sent_once.ts -w broadcast --seed 1096704337 --seeds 1
 import type { Node } from "@gyre/node";
 

@@ -36,22 +36,13 @@ const TASK = {
       parse: numberIn({ min: 1 }),
     },
     list: { help: "list the faults without planting them" },
-    save: {},
-    suite: { value: "NAME" },
-    file: { value: "FILE" },
   },
   notes: [
-    "Exits with 1 if simulation misses a fault. --save, --suite and --file have no effect.",
+    "Exits with 1 if simulation misses a fault.",
   ],
 } as const;
 const { values } = readTask(TASK);
 const { limit = Infinity, seed: firstSeed, wipes } = values;
-for (const name of ["suite", "file"] as const) {
-  if (values[name] === undefined || values[name] === "raft") continue;
-  console.error(
-    `mutants: --${name} has no effect: there are only the faults of Raft`,
-  );
-}
 const ALL_FAULTS = { ...RAFT_FAULTS, ...WIPE_FAULTS };
 const faults = Object.entries(ALL_FAULTS)
   .filter(([name]) => name.includes(values.fault ?? ""))

@@ -100,6 +100,8 @@ Deno.test("callbacks: counts that are always 0, or that omit the new RPC, are to
     "'pending' must include the callback that the request has registered",
   );
   assertEquals(reason(fire(0, 1), fire(1, 1), fire(2, 1)), removedAfter("0.1"));
+  // The first count shows that the node includes the new RPC.
+  assertEquals(reason(fire(0, 1), fire(1, 1)), removedAfter("0.1"));
 });
 
 Deno.test("callbacks: an early removal is dated by the youngest missing callback", () => {

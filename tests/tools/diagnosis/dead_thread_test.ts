@@ -2,8 +2,12 @@
 import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import type { Finding } from "../../../lib/testing/checkers/history.ts";
-import type { ThreadError } from "../../../lib/tools/runner/log_errors.ts";
-import { historyOf } from "../../support/runner/records.ts";
+import type {
+  ThreadError,
+  TimedError,
+} from "../../../lib/tools/runner/log_errors.ts";
+import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import { historyOf, SILENT } from "../../support/runner/records.ts";
 import { examined } from "../../support/diagnosis/diagnosed.ts";
 import {
   finding,
@@ -35,6 +39,7 @@ function wrongCountAfter(
 Deno.test("dead thread: it leads the verdict on a node that then keeps its callbacks", () => {
   const { problems, needsLines } = wrongCountAfter(KEY_ERROR);
   assertEquals(problems.headline, "a thread of n0 died of KeyError");
+  match(problems.details[0] ?? "", /^The failed check: /);
   assertEquals(needsLines, false);
 });
 
@@ -68,4 +73,48 @@ Deno.test("dead thread: the hint of a pass has that fix, too", () => {
   const threadError = { ...KEY_ERROR, text: CHANGED };
   const [hint] = examined(resultOf(undefined, { threadError })).notes;
   match(hint?.rows?.[0] ?? "", /^Fix: if the loop itself/);
+});
+
+/** Examines a search's run in which n0 doesn't answer its final read. */
+function silenceAfter(
+  errors: Partial<TestResult>,
+  kind: Finding["kind"] & string = "no-progress",
+) {
+  const read = kind === "no-progress" ? SILENT : {};
+  return examined(resultOf(undefined, {
+    isShort: true,
+    history: historyOf({ ...read, node: "n0", final: true, invokedAt: 10_000 }),
+    findings: [finding({ kind, nodes: ["n0"], operations: [0] })],
+    ...errors,
+  })).problems.headline;
+}
+
+Deno.test("dead thread: a search leads with it only if its node then stopped answering", () => {
+  const silencing = { ...KEY_ERROR, silences: true } as const;
+  assertEquals(
+    silenceAfter({ threadError: silencing }),
+    "a thread of n0 died of KeyError",
+  );
+  const unrelated = [
+    silenceAfter({ threadError: KEY_ERROR }),
+    silenceAfter({ threadError: { ...silencing, node: "n1" } }),
+    silenceAfter({ threadError: silencing }, "wrong-value"),
+  ];
+  assertEquals(unrelated.filter((text) => text.includes("KeyError")), []);
+});
+
+Deno.test("dead thread: a harmless one doesn't hide the logged error at which a node fell silent", () => {
+  const logged = {
+    node: "n0",
+    atMs: 100,
+    text: "ValueError",
+    stack: [frame(9)],
+  };
+  const headlineWith = (error: TimedError) =>
+    silenceAfter({ threadError: KEY_ERROR, warnings: { n0: error } });
+  match(
+    headlineWith({ ...logged, silences: true }),
+    /, after it had logged ValueError$/,
+  );
+  assertEquals(headlineWith(logged).includes("Error"), false);
 });

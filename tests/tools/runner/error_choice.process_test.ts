@@ -45,7 +45,7 @@ test("an error without a stack counts among the last four entries, even after on
 });
 
 test("a warning is the first error of the last 100 entries, or else the last line that warns", () => {
-  const warningIn = (...lines: string[]) => logOf(lines).warning()?.text;
+  const warningIn = (...lines: string[]) => logOf(lines).warnings()[0]?.text;
   assertEquals(
     warningIn("WARN a", "no reply to b ", "errors: 0"),
     "no reply to b",
@@ -55,19 +55,9 @@ test("a warning is the first error of the last 100 entries, or else the last lin
   assertEquals(warningIn(...TRACEBACK, "warn: a"), "KeyError: 1 (/a.py:3)");
 });
 
-test("only the first error of a thread is announced, and it must follow within 50 entries", () => {
-  const errors = new LogErrors();
-  assertEquals(["a", THREAD, THREAD].map((line) => errors.add(line)), [
-    false,
-    true,
-    false,
-  ]);
-  assertEquals([errors.hasEndedThread, logOf(TRACEBACK).hasEndedThread], [
-    true,
-    false,
-  ]);
+test("a thread's error must follow its heading within 50 entries", () => {
   const errorAfter = (entries: number) =>
-    logOf([THREAD, ...times(entries, "b"), ...TRACEBACK]).threadError();
+    logOf([THREAD, ...times(entries, "b"), ...TRACEBACK]).threadErrors()[0];
   assertEquals(errorAfter(47)?.stack, [{ file: "/a.py", line: 3, name: "f" }]);
   assertEquals(errorAfter(49), undefined);
 });
@@ -77,4 +67,19 @@ test("a long stack loses 200 lines from its middle", () => {
     logOf([TRACEBACK[0]!, ...times(frames, TRACEBACK[1]!), TRACEBACK[2]!])
       .crashReason()?.stack?.length;
   assertEquals([depthOf(599), depthOf(600)], [599, 400]);
+});
+
+test("each uncaught error has the time of its heading, unless Gyre was ending the process", () => {
+  const errors = new LogErrors();
+  for (
+    const [atMs, isUnderTest] of [[10, true], [20, true], [30, false]] as const
+  ) {
+    errors.add(THREAD, atMs, isUnderTest);
+    for (const line of TRACEBACK) errors.add(line, atMs + 1, isUnderTest);
+  }
+  const uncaught = errors.threadErrors();
+  assertEquals(uncaught.map(({ atMs }) => atMs), [10, 20]);
+  assertEquals(uncaught[0]?.endsThread, true);
+  assertEquals(errors.warnings().map(({ atMs }) => atMs), [11, 21, 31]);
+  assertEquals(logOf(TRACEBACK).threadErrors(), []);
 });

@@ -199,7 +199,8 @@ const THREADS: Readonly<Record<string, readonly [string, string | undefined]>> =
 for (const [name, [log, error]] of Object.entries(THREADS)) {
   test(`the uncaught error of a thread outlasts any later lines: ${name}`, () =>
     assertEquals(
-      errorsIn(`${log}\n${many(1000, (i) => `line ${i}`)}`).threadError()?.text,
+      errorsIn(`${log}\n${many(1000, (i) => `line ${i}`)}`).threadErrors()[0]
+        ?.text,
       error,
     ));
 }

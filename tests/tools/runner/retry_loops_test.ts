@@ -84,7 +84,12 @@ for (const [fix, add] of Object.entries(ENDLESS)) {
 
 Deno.test("retries: a spin lock that is held for 4 s passes, with a hint", async () => {
   const { passed, text } = await testProgram(
-    `${TEST} --strict`,
+    `${
+      TEST.replace(
+        "4",
+        "-w g-counter --node-count 3 --rate 100 --nemesis partition",
+      )
+    } --strict`,
     counter(async (node, delta) => {
       while (!await cas(node, "free", "held", "lock"));
       if (await read(node) === undefined) await node.sleep(4000);

@@ -7,7 +7,6 @@ import {
   judged,
 } from "../../../lib/tools/search/judge.ts";
 import {
-  changeLines,
   differenceLines,
   isSameRun,
 } from "../../../lib/tools/search/short_run.ts";
@@ -193,14 +192,6 @@ Deno.test("a second run differs in its outcome, or in the text or the time of a 
     differenceLines({ ...first, causes: [] }, resultOf()).at(-1),
     "The node may depend on something that Gyre doesn't control, such as Date.now(), Math.random() or a global variable.",
   );
-});
-
-Deno.test("a failure that shrinking has changed gets a note", () => {
-  const crashed = resultOf({ outcome: "failed", failure: "n0 crashed" });
-  assertEquals(changeLines(crashed, crashed), []);
-  assertEquals(changeLines(crashed, resultOf(FAILS)), [
-    "Before shrinking, this seed failed in another way, which may be a second bug: n0 crashed.",
-  ]);
 });
 
 Deno.test("a second reply doesn't stand in the place of an election run's failure", () => {

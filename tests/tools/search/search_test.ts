@@ -29,6 +29,7 @@ import {
   historyOf,
   optionsOf,
   REFUSED,
+  SILENT,
   times,
 } from "../../support/runner/records.ts";
 import {
@@ -40,6 +41,7 @@ import {
   raceAt,
   RACES,
   UNKNOWN,
+  WRONG,
 } from "./made_up_runs.ts";
 
 const commandWith = (flags: object) =>
@@ -128,31 +130,11 @@ Deno.test("a failure is played again, shrunk, tested for a switch, and compared 
   ]);
 });
 
-Deno.test("a dead thread is reported at once if its error names the line and has a fix", async () => {
-  const stepsAfter = async (text: string, lines: number[]) => {
-    const stack = lines.map((line) => ({ file: "a.py", line }));
-    const threadError = {
-      node: "n0",
-      atMs: 0,
-      text,
-      stack,
-      endsThread: true,
-    } as const;
-    const engine = engineOf(
-      () => ({ ...FAILS, isShort: true, threadError }),
-      findsNoSwitch,
-    );
-    const { steps } = await search(engine);
-    return steps.filter((step) => step.includes("fails.")).length;
-  };
-  const known = "RuntimeError: dictionary changed size during iteration";
-  assertEquals(await stepsAfter(known, [7]), 0);
-  assert(await stepsAfter(known, []) > 0);
-  assert(await stepsAfter("KeyError: 1", [7]) > 0);
-});
-
+/** A run in which a thread dies, and its node then doesn't answer. */
 const withError = (fields: object = {}): Partial<TestResult> => ({
-  ...FAILS,
+  outcome: "invalid",
+  history: historyOf({ ...SILENT, node: "n0" }),
+  findings: [{ ...WRONG, operations: [0] }],
   isShort: true,
   threadError: {
     node: "n0",
@@ -160,8 +142,22 @@ const withError = (fields: object = {}): Partial<TestResult> => ({
     text: "KeyError: 1",
     stack: [{ file: "a.py", line: 7 }],
     endsThread: true,
+    silences: true,
     ...fields,
   },
+});
+
+Deno.test("a dead thread is reported at once if its error names the line and has a fix", async () => {
+  const stepsAfter = async (text: string, lines: number[]) => {
+    const stack = lines.map((line) => ({ file: "a.py", line }));
+    const engine = engineOf(() => withError({ text, stack }), findsNoSwitch);
+    const { steps } = await search(engine);
+    return steps.filter((step) => step.includes("fails.")).length;
+  };
+  const known = "RuntimeError: dictionary changed size during iteration";
+  assertEquals(await stepsAfter(known, [7]), 0);
+  assert(await stepsAfter(known, []) > 0);
+  assert(await stepsAfter("KeyError: 1", [7]) > 0);
 });
 
 Deno.test("an error that names its line waits for no experiments, except with --verbose", async () => {

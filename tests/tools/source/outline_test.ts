@@ -75,3 +75,11 @@ Deno.test("outline: an escaped quote doesn't end a string", () => {
   const outline = new Outline('x("\\"`")\nrun()\ny("`")');
   assertEquals(outline.text(2), "run()");
 });
+
+Deno.test("outline: a label doesn't end its function, even with a comment", () => {
+  for (const label of ["outer:", "outer: // x", "außen: /* x */"]) {
+    const source = `func a() {\n\tx()\n${label}\n\tfor {\n\t}\n}`;
+    const { all } = new Functions("node.go", source.split("\n"));
+    assertEquals(all.map(({ name, to }) => [name, to]), [["a", 6]], label);
+  }
+});

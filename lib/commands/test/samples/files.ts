@@ -5,9 +5,9 @@ import { SAMPLE_TIMEOUT_MS } from "../../../testing/maelstrom/test_workload.ts";
 import { isFile, pathsIn } from "../../../tools/languages/shared/folders.ts";
 import { escapeInvisible } from "../../../util/characters.ts";
 import { UsageError } from "../../../util/command_line.ts";
-import { errorCode, errorMessage } from "../../../util/describe_error.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
+import { orElse } from "../../../util/or_else.ts";
 import { readUserText } from "../../shared/user_text.ts";
 import { BrokenLines } from "./broken_lines.ts";
 import {
@@ -122,15 +122,9 @@ function readLines(path: string): Line[] {
       `${path} is larger than ${MAX_MIB} MiB, the limit for samples`,
     );
   }
-  return linesIn(readText(path), path);
-}
-
-function readText(path: string): string {
-  try {
-    return readUserText(path);
-  } catch (error) {
-    const isSystemError = errorCode(error) !== undefined;
-    const cause = isSystemError ? "check its permissions" : errorMessage(error);
-    throw new UsageError(`${path} can't be read: ${cause}`);
+  const text = orElse(() => readUserText(path), undefined);
+  if (text === undefined) {
+    throw new UsageError(`${path} can't be read: check its permissions`);
   }
+  return linesIn(text, path);
 }

@@ -2,8 +2,13 @@
 import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
 import type { TraceEvent } from "../../../testing/trace/event.ts";
 import { shortenMiddle } from "../../../util/shorten.ts";
-import type { LoggedError, ThreadError } from "../../runner/log_errors.ts";
+import type {
+  LoggedError,
+  ThreadError,
+  TimedError,
+} from "../../runner/log_errors.ts";
 import type { NodeCrash, NodeErrors, TestResult } from "../../runner/result.ts";
+import { findSilentNode, listProblems } from "./problems.ts";
 
 /** An exception or a panic, as a verdict quotes it. */
 export interface NodeError {
@@ -52,15 +57,76 @@ export function findCrash(
 }
 
 /**
- * Returns the error that ended a thread in a failed run of a search, or in a node that then kept its callbacks. The verdict
- * leads with that error, because the failed checks may be only its effect.
+ * Returns the error that ended a thread in a failed run of a search, or in a node that then kept its
+ * callbacks. The failed checks may be only its effect, but the error may also be harmless.
  */
-export function findDeadThread(result: TestResult): ThreadError | undefined {
-  const { threadError, isShort, outcome, rejections } = result;
-  const isFirstProblem = outcome === "invalid" && rejections.length === 0;
-  if (!threadError || !isFirstProblem) return undefined;
+export function findSuspectThread(result: TestResult): ThreadError | undefined {
+  const { threadError, isShort } = result;
+  if (!threadError || !hasFailedCheck(result)) return undefined;
   if (isShort && threadError.endsThread) return threadError;
   return keepsCallbacksAfter(threadError, result) ? threadError : undefined;
+}
+
+/**
+ * Returns the suspect error of a thread if the run ties it to the first problem: its node
+ * then stopped answering, or kept its callbacks. The verdict leads with that error.
+ */
+export function findDeadThread(result: TestResult): ThreadError | undefined {
+  const error = findSuspectThread(result);
+  if (error === undefined) return undefined;
+  const isTied = explainsSilence(error, result) ||
+    keepsCallbacksAfter(error, result);
+  return isTied ? error : undefined;
+}
+
+/**
+ * Returns the error, caught or not, that a node logged just as it stopped answering in a
+ * search. Python reports the end of its main thread like a caught error.
+ */
+export function findSilencingError(result: TestResult): TimedError | undefined {
+  if (!result.isShort || !hasFailedCheck(result)) return undefined;
+  const error = findLoggedError(result);
+  return error && hasStack(error) && explainsSilence(error, result)
+    ? error
+    : undefined;
+}
+
+/**
+ * Returns an error that a node caught and logged, if the run's first problem is
+ * a missing reply. An error from the node that the problem names is preferred.
+ */
+export function findLoggedError(result: TestResult): TimedError | undefined {
+  const { threadError, warnings } = result;
+  const [problem] = listProblems(result);
+  // A final read may be missing although no request in the history timed out.
+  const lacksReply = problem?.kind === "no-final-read" ||
+    findSilentNode(result) !== undefined;
+  if (!lacksReply) return undefined;
+  const error = warnings[problem?.nodes?.[0] ?? ""] ??
+    Object.values(warnings)[0];
+  if (error === undefined || threadError === undefined) return error;
+  // An uncaught error explains a missing reply better, unless only this one came in time.
+  const isOnlyOneInTime = explainsSilence(error, result) &&
+    !explainsSilence(threadError, result);
+  return isOnlyOneInTime ? error : undefined;
+}
+
+/** Whether a run's first problem is a failed check, and not a crash or a rejected line. */
+function hasFailedCheck({ outcome, rejections }: TestResult): boolean {
+  return outcome === "invalid" && rejections.length === 0;
+}
+
+/** Whether the first problem is a missing reply of a node that stopped answering at its error. */
+function explainsSilence(
+  { node, silences }: TimedError,
+  result: TestResult,
+): boolean {
+  return silences === true && node === findSilentNode(result);
+}
+
+/** Returns the error that the first line of a verdict names. */
+export function findNamedError(result: TestResult): TimedError | undefined {
+  return findLeadingError(result) ?? findSilencingError(result);
 }
 
 /** Returns the crash or the dead thread with which a verdict begins. */

@@ -42,7 +42,7 @@ export interface Grading {
    */
   seed?: number;
   challenge: ChosenChallenge | undefined;
-  /** Whether hints fail the test. */
+  /** Whether hints and weakened options fail the test. */
   strict: boolean;
   /** Whether the machine had CPU time to spare before and after the test. */
   wasFree?: boolean;
@@ -96,7 +96,9 @@ export function summarizeTest(
     : NO_LIMITS;
 
   const stuck = findStuckNodes(result);
-  const failsStrictly = strict && (hasMistake || stuck !== undefined);
+  const isWeakened = challenge?.weakened !== undefined;
+  const failsStrictly = strict &&
+    (hasMistake || stuck !== undefined || isWeakened);
   const grade = isValid && !failsStrictly ? gradeLimits(limits) : "failed";
   return {
     command,

@@ -25,6 +25,8 @@ export interface ChosenChallenge {
   id: string;
   /** The flags that make the test differ from the official one. */
   changed: readonly string[];
+  /** Those of them that can make the challenge easier, if there are any. */
+  weakened?: readonly string[] | undefined;
 }
 
 /** A figure, compared with the limit of a challenge. */
@@ -53,7 +55,7 @@ export interface Summary {
   strict: boolean;
   /** Maelstrom's verdict, which ignores limits and hints. */
   verdict: TestResult["outcome"];
-  /** Whether the run is valid, meets all limits, and, if it is strict, has no stuck node and no hint that shows a mistake. */
+  /** Whether the run is valid, meets all limits, and, if it is strict, has no stuck node, no hint that shows a mistake, and no weakened option. */
   passed: boolean;
   /**
    * The facts that weaken a pass, by importance. Earlier versions of Gyre did
@@ -108,7 +110,7 @@ export interface Summary {
   virtualMs: number | undefined;
 }
 
-/** Returns the outcome that the exit code shows. A missed limit or a strict hint counts as invalid. */
+/** Returns the outcome that the exit code shows. A missed limit or a failure under `--strict` counts as invalid. */
 export function gradeOf(
   { verdict, passed, undecided }: Summary,
 ): TestResult["outcome"] {

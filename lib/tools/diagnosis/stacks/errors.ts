@@ -13,10 +13,11 @@ import {
   findCrash,
   findDeadThread,
   findExit,
+  findLoggedError,
+  findSilencingError,
   hasStack,
   shortened,
 } from "../analysis/node_error.ts";
-import { findLoggedError } from "../analysis/problems.ts";
 import type { Period, SourceMark } from "../story/story.ts";
 import { createNotes, type Note } from "../words/note.ts";
 import { fileAndLine } from "../words/place_words.ts";
@@ -86,6 +87,7 @@ export const LOGGED_ERROR: StackRule = {
       label: `${error.node} logged an error from here`,
     }, MAX_ERROR_CALLS);
   },
+  hasLines: ({ result }) => findSilencingError(result) !== undefined,
 };
 
 /**

@@ -66,11 +66,19 @@ export function missedCases({ findings }: TestResult): string[] {
 }
 
 /** Says why a valid run has not passed. */
-export function shortfallText({ undecided, limits }: Summary): string {
+export function shortfallText(summary: Summary): string {
+  const { undecided, limits } = summary;
   if (undecided) return "the run is valid, but the limits can't be judged";
   const misses = limits.filter(({ met, doubtful }) => !met && !doubtful)
     .map(({ figure }) => FIGURE_NAMES[figure]);
   return misses.length > 0
     ? `the run is valid, but misses the limit on ${joinWithAnd(misses)}`
-    : "the run is valid, but --strict allows no such hints";
+    : `the run is valid, but ${strictText(summary)}`;
+}
+
+/** Says why `--strict` fails a run that is valid. */
+export function strictText({ challenge }: Pick<Summary, "challenge">): string {
+  if (challenge?.weakened === undefined) return "--strict allows no such hints";
+  const flags = joinWithAnd(challenge.weakened.map((name) => `--${name}`));
+  return `--strict allows no change of ${flags} that can make the challenge easier`;
 }

@@ -18,8 +18,13 @@ import { OUTPUT_CHECK } from "../../runner/conclusion.ts";
 import type { Rejection } from "../../runner/network.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import { listChecks, type TestResult } from "../../runner/result.ts";
-import { findDeadThread, shortened } from "../analysis/node_error.ts";
-import { findLoggedError, listProblems } from "../analysis/problems.ts";
+import {
+  findDeadThread,
+  findLoggedError,
+  findSilencingError,
+  shortened,
+} from "../analysis/node_error.ts";
+import { listProblems } from "../analysis/problems.ts";
 import type { Summary } from "../analysis/summary.ts";
 import { type Contrast, findContrast } from "../expected/contrast.ts";
 import { briefText } from "../story/huge_values.ts";
@@ -70,7 +75,16 @@ export function describeRun(
 export function problemWords(result: TestResult): ProblemWords {
   const words = describeSymptoms(result);
   const dead = findDeadThread(result);
-  if (dead === undefined) return words;
+  if (dead === undefined) {
+    const logged = findSilencingError(result);
+    if (logged === undefined) return words;
+    return {
+      ...words,
+      headline: `${words.headline}, after it had logged ${
+        shortened(logged.text)
+      }`,
+    };
+  }
   const unit = dead.endsThread ? "thread" : "thread or task";
   return {
     ...words,
@@ -147,7 +161,8 @@ function describeCircumstances(result: TestResult): string[] {
     repeatsRejection(first, result);
   if (stoppedEarly && isOmittedAndOpen) lines.push(`So far, ${first.text}.`);
   const logged = findLoggedError(result);
-  if (logged) {
+  // The headline already names an error that silenced its node.
+  if (logged && !findSilencingError(result)) {
     const error = excerpt(logged.text, 0, MAX_QUOTED_LINE_LENGTH);
     lines.push(`The log of ${logged.node}: ${error}`);
   }

@@ -1,6 +1,7 @@
 /** Turns V8's block coverage into line counts. */
 import { groupBy } from "../../../util/group_by.ts";
 import { textOf } from "../shared/folders.ts";
+import { JAVASCRIPT_NEWLINE } from "../shared/line_breaks.ts";
 import type { LineCounts } from "../shared/observer.ts";
 import type { Origin } from "./source_map.ts";
 
@@ -49,7 +50,7 @@ export function countsOf(scripts: readonly CountedScript[]): LineCounts[] {
 }
 
 function countLines(file: string, words: readonly Word[]): LineCounts {
-  const source = textOf(file).split("\n");
+  const source = textOf(file).split(JAVASCRIPT_NEWLINE);
   const linesIn = (coverage: number) =>
     new Set(
       words.filter((word) => word.coverage === coverage).map(({ line }) =>

@@ -3,6 +3,7 @@ import { mkdirSync, symlinkSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import type { Crash, Runtime, Variables, VirtualRun } from "../runtime.ts";
+import { JAVASCRIPT_NEWLINE } from "../shared/line_breaks.ts";
 import { isOwnFile, pathOf } from "../shared/own_files.ts";
 import { findExceptions, isException } from "../shared/stacks.ts";
 import { staleBuildOf } from "./compiled.ts";
@@ -46,6 +47,10 @@ export const javascript: Runtime = {
     endings: ["js", "jsx", "ts", "tsx"]
       .flatMap((ending) => [ending, `c${ending}`, `m${ending}`]),
     isCompiled: false,
+    lineBreak: JAVASCRIPT_NEWLINE,
+    // Deno's compiler doesn't count Unicode's separators, but Node.js and tsc do.
+    hasUnclearLines: (file, text) =>
+      !/\.[cm]?js$/.test(file) && /[\u2028\u2029]/.test(text),
   },
   // The name "node" proves nothing, as users give it to programs in any
   // language. So look for a text that Node.js and Deno contain. Checking for

@@ -4,6 +4,7 @@
  * module maps those positions to the lines of the user's source.
  */
 import { memoized } from "../../../util/memoized.ts";
+import { JAVASCRIPT_NEWLINE } from "../shared/line_breaks.ts";
 import type { Place } from "../shared/place.ts";
 import { textOf } from "../shared/folders.ts";
 import { asHandler, type Report, type Stack } from "../shared/observer.ts";
@@ -204,7 +205,7 @@ function isInUnboundedLoop(lines: LinesUpwards): boolean {
  */
 function createSourceReader(): SourceReader {
   const readLines = memoized((file: string) =>
-    textOf(file).replace(/\/\/.*/g, "").split("\n")
+    textOf(file).replace(/\/\/.*/g, "").split(JAVASCRIPT_NEWLINE)
   );
   return ({ file, line }) =>
     file === undefined ? [] : readLines(file).slice(0, line).reverse();

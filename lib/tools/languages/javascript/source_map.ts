@@ -4,6 +4,7 @@ import { statSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { orElse } from "../../../util/or_else.ts";
 import { isFile, textOf } from "../shared/folders.ts";
+import { JAVASCRIPT_NEWLINE } from "../shared/line_breaks.ts";
 import { isOwnFile } from "../shared/own_files.ts";
 import { decode } from "./source_map_codec.ts";
 
@@ -77,9 +78,9 @@ function isOwn(file: string): boolean {
  * are no origins.
  */
 function mapWithoutSourceMap({ file, code }: Script): Origin[][] {
-  const source = textOf(file).split("\n");
+  const source = textOf(file).split(JAVASCRIPT_NEWLINE);
   const ownCode = code.replace(BYTE_ORDER_MARK, "").replace(SOURCE_URL, "");
-  const wordsByLine = ownCode.split("\n")
+  const wordsByLine = ownCode.split(JAVASCRIPT_NEWLINE)
     .map((text) => [...text.matchAll(/\w+/g)]);
   const isSame = wordsByLine.every((words, i) =>
     words.every((word) => source[i]?.startsWith(word[0], word.index))

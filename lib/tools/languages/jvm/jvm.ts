@@ -8,6 +8,7 @@ import type {
   Wait,
 } from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
+import { ANY_NEWLINE } from "../shared/line_breaks.ts";
 import {
   findExceptions,
   findInnermostOwnFrame,
@@ -47,7 +48,11 @@ const COLLECT_EARLY = "-Xms16m -Xmn4m";
 /** The runtime for the JVM. */
 export const jvm: Runtime = {
   name: JAVA,
-  sources: { endings: ["java", "kt", "scala", "groovy"], isCompiled: true },
+  sources: {
+    endings: ["java", "kt", "scala", "groovy"],
+    isCompiled: true,
+    lineBreak: ANY_NEWLINE,
+  },
   recognizes: ({ name }) => name === "java",
   blindSpots: (search) => betweenThreads(search, "n++"),
   scripts: {

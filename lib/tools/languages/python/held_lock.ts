@@ -1,6 +1,7 @@
 /** Finds out from the source whether a thread waits for a lock that it holds itself. */
 import type { Frame } from "../runtime.ts";
 import { textOf } from "../shared/folders.ts";
+import { ANY_NEWLINE } from "../shared/line_breaks.ts";
 
 /** Captures the only expression of a statement such as "with self.lock:". */
 const WITH = /^with ([\w.]+):/;
@@ -57,7 +58,7 @@ function classOf(blocks: readonly Statement[]): number | undefined {
 
 /** Returns a frame's line, and then the first line of each block around it. */
 function listEnclosing({ file = "", line = 0 }: Frame): Statement[] {
-  const upwards = [...textOf(file).split("\n").slice(0, line).entries()]
+  const upwards = [...textOf(file).split(ANY_NEWLINE).slice(0, line).entries()]
     .reverse();
   const statements: Statement[] = [];
   let indentation = Infinity;

@@ -17,6 +17,7 @@ import type {
 } from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
 import { textOf } from "../shared/folders.ts";
+import { ANY_NEWLINE } from "../shared/line_breaks.ts";
 import {
   findExceptions,
   findInnermostOwnFrame,
@@ -73,7 +74,7 @@ const GAP_SPOTS: Readonly<Record<PauseGap, BlindSpot>> = {
 /** The runtime for CPython and PyPy. */
 export const python: Runtime = {
   name: "Python",
-  sources: { endings: ["py"], isCompiled: false },
+  sources: { endings: ["py"], isCompiled: false, lineBreak: ANY_NEWLINE },
   recognizes: ({ name }) => /^(python|pypy)[\d.]*t?$/i.test(name),
   blindSpots,
   scripts: {
@@ -214,5 +215,5 @@ function isRunning(lines: readonly string[]): boolean {
  */
 function readSourceLine({ file, line }: Frame): string {
   if (file === undefined || line === undefined) return "";
-  return textOf(file).split("\n")[line - 1]?.trim() ?? "";
+  return textOf(file).split(ANY_NEWLINE)[line - 1]?.trim() ?? "";
 }

@@ -7,8 +7,24 @@ import { UsageError } from "../../../util/command_line.ts";
 import { quoted } from "../../../util/shell.ts";
 import type { Source } from "../runtime.ts";
 
+/** The reason why no program has run, as `--json` names it. */
+export type UnstartedReason = "no-program" | "ambiguous" | "not-started";
+
 /** A program can't be used. The message names no flag, because Gyre or `gyre.json` may have chosen the program. */
-export class ProgramError extends UsageError {}
+export class ProgramError extends UsageError {
+  /** The programs among which Gyre couldn't choose. It is empty if there is no program at all. */
+  readonly candidates: readonly string[] | undefined;
+
+  constructor(message: string, candidates?: readonly string[]) {
+    super(message);
+    this.candidates = candidates;
+  }
+
+  get reason(): UnstartedReason {
+    if (this.candidates === undefined) return "not-started";
+    return this.candidates.length > 0 ? "ambiguous" : "no-program";
+  }
+}
 
 /**
  * Creates the error for a program whose interpreter or tool is not installed.
@@ -80,11 +96,13 @@ export function onlyProgram<Program>(
   if (first === undefined) {
     throw new NotOneProgram(
       `${typed} has no program: name the folder or the file with the function main`,
+      [],
     );
   }
   if (others.length === 0) return first;
-  const names = programs.map(pathOf).map(shownPath).sort().join(", ");
+  const paths = programs.map(pathOf).map(shownPath).sort();
   throw new NotOneProgram(
-    `${typed} has ${programs.length} programs: name one of ${names}`,
+    `${typed} has ${programs.length} programs: name one of ${paths.join(", ")}`,
+    paths,
   );
 }

@@ -8,6 +8,7 @@ import type { Ending } from "../../diagnosis/analysis/ending.ts";
 import type { Figures } from "../../diagnosis/analysis/figures.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { withWarning } from "../../diagnosis/words/ending_words.ts";
+import { strictText } from "../../diagnosis/words/gap_words.ts";
 import {
   atVerbosity,
   type Statement,
@@ -76,7 +77,8 @@ function describeValidFailure(run: Diagnosed): Statement[] {
   const table = [...figureTable(run), ...lateLines(run)];
   const closing = [...inflatedLines(run), describeCost(run)];
   if (run.limits.every(({ met }) => met)) {
-    const intro = `${line}, but --strict allows no such hints:`;
+    const end = run.challenge?.weakened ? "." : ":"; // the hints follow a colon
+    const intro = `${line}, but ${strictText(run)}${end}`;
     return [intro, ...hints, ...table, ...closing];
   }
   const intro = run.undecided

@@ -130,7 +130,7 @@ function findError(
 ): Pick<Output, "error"> {
   const error = isFailedExit(exit)
     ? errors.crashReason()
-    : errors.threadError();
+    : errors.threadErrors()[0];
   return error ? { error: error.text } : {};
 }
 

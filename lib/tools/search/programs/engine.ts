@@ -19,7 +19,8 @@ import {
   unlessDropped,
   type WarmUp,
 } from "../engine.ts";
-import { type Demands, failureKind, keepsEvidence } from "../judge.ts";
+import type { Demands } from "../judge.ts";
+import { failsInSameWay } from "../same_failure.ts";
 import { rangesText } from "../ranges_text.ts";
 import { isStall, WorkerError } from "../watched_worker.ts";
 import { cutRun, listKeptParts } from "./cut_run.ts";
@@ -137,9 +138,8 @@ export class ProgramEngine implements Engine {
     { maxMs, signal, cause, onAttempt }: ShrinkLimits,
   ): Promise<Smallest> {
     const whole = await this.#source.draw(original.seed);
-    const kind = failureKind(original.result);
     const isAlike = (result: TestResult) =>
-      failureKind(result) === kind && keepsEvidence(result, original, cause);
+      failsInSameWay(result, original, cause);
     const untilMs = performance.now() + maxMs;
     const isLate = () => performance.now() >= untilMs;
     const attempt = async (

@@ -18,7 +18,8 @@ import {
   unlessDropped,
   type WarmUp,
 } from "../engine.ts";
-import { breaksCheck, failureKind, judged, keepsEvidence } from "../judge.ts";
+import { breaksCheck, failureKind, judged } from "../judge.ts";
+import { failsInSameWay } from "../same_failure.ts";
 import { cutRun, listKeptParts } from "../programs/cut_run.ts";
 import type { RunSpace } from "../programs/draw_run.ts";
 import { cutFlags, withoutStaleNumbers } from "../programs/engine.ts";
@@ -138,7 +139,7 @@ export class RealTimeEngine implements Engine {
     const isOver = () => performance.now() >= untilMs || signal.aborted;
     const { seed, demands } = original;
     const isAlike = (run: Played) =>
-      failsLike(original)(run) && keepsEvidence(run.result, original, cause);
+      failsInSameWay(run.result, original, cause);
     const best = await shrinkAtOnce(whole, original, {
       isOver,
       attempt: async (cut, isWanted) => {

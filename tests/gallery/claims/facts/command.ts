@@ -275,11 +275,6 @@ export const COMMAND = {
           }),
       ),
       says(
-        "Before shrinking, this seed failed in another way, which may be a second bug: {problem}",
-        (run, { problem }) =>
-          hasFlag(run, "sim") && problem !== run.story.problems.headline,
-      ),
-      says(
         "No other check failed in {count} seeds",
         (run) => hasFlag(run, "sim") && /data race/i.test(allLogs(run)),
       ),

@@ -3,11 +3,11 @@ import { notEqual } from "node:assert";
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../../../lib/testing/checkers/history.ts";
 import {
-  findDeadThread,
+  findLoggedError,
   findOwnError,
+  findSuspectThread,
 } from "../../../../lib/tools/diagnosis/analysis/node_error.ts";
 import {
-  findLoggedError,
   findSilentNode,
   listProblems,
   toFailureKey,
@@ -76,7 +76,10 @@ Deno.test("problems: the silent node is that of the first problem", () => {
 });
 
 Deno.test("problems: a logged error counts only if a reply is missing, and preferably that of the problem's node", () => {
-  const warnings = { n1: { text: "a" }, n2: { text: "b" } };
+  const warnings = {
+    n1: { node: "n1", atMs: 0, text: "a" },
+    n2: { node: "n2", atMs: 0, text: "b" },
+  };
   const loggedWith = (
     facts: Partial<Finding>,
     changes: Partial<TestResult> = {},
@@ -85,8 +88,8 @@ Deno.test("problems: a logged error counts only if a reply is missing, and prefe
       resultOf(undefined, { findings: [finding(facts)], warnings, ...changes }),
     );
   const kind = "no-final-read";
-  assertEquals(loggedWith({ kind, nodes: ["n2"] }), { text: "b", node: "n2" });
-  assertEquals(loggedWith({ kind, nodes: ["n0"] }), { text: "a", node: "n1" });
+  assertEquals(loggedWith({ kind, nodes: ["n2"] }), warnings.n2);
+  assertEquals(loggedWith({ kind, nodes: ["n0"] }), warnings.n1);
   assertEquals(loggedWith({}), undefined);
   assertEquals(
     loggedWith({ kind }, { threadError: { node: "n0", atMs: 0, text: "c" } }),
@@ -108,7 +111,7 @@ Deno.test("problems: the nature of a failure ignores numbers, but not the types 
   assertEquals(new Set(["a", "b", null, {}].map(ofReply)).size, 3);
 });
 
-Deno.test("problems: a dead thread leads only a failed run of a search without wrong output", () => {
+Deno.test("problems: a dead thread is suspect only in a failed run of a search without wrong output", () => {
   const threadError = {
     node: "n0",
     atMs: 0,
@@ -116,7 +119,7 @@ Deno.test("problems: a dead thread leads only a failed run of a search without w
     endsThread: true,
   } as const;
   const deadWith = (changes: Partial<TestResult>) =>
-    findDeadThread(
+    findSuspectThread(
       resultOf(undefined, {
         outcome: "invalid",
         isShort: true,

@@ -321,7 +321,9 @@ Deno.test("errors: the error of a crash is not repeated as that of a thread", ()
 });
 
 Deno.test("errors: a logged error is marked if a reply is missing", () => {
-  const warnings = { n0: { text: "boom", stack: [frame(1)] } };
+  const warnings = {
+    n0: { node: "n0", atMs: 0, text: "boom", stack: [frame(1)] },
+  };
   const { places } = storyWith({
     findings: [finding({ kind: "no-final-read" })],
     warnings,

@@ -12,7 +12,6 @@ import {
 } from "../../../../lib/tools/diagnosis/story/unchecked.ts";
 import { fixNotes } from "../../../../lib/tools/diagnosis/words/fix_words.ts";
 import { noteText } from "../../../../lib/tools/diagnosis/words/note.ts";
-import { problemWords } from "../../../../lib/tools/diagnosis/words/problem_words.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
 import { testCommand } from "../../../support/test_command.ts";
 import { endedRun } from "../../../support/verdict_lines.ts";
@@ -221,25 +220,6 @@ Deno.test("hints: a loop that Gyre has slowed down is a risk", () => {
       'n0 retried a failing "cas" to lin-kv 50 times in quick succession. Gyre slowed that loop down, so expect more messages in real time',
     rows: [],
   }]);
-});
-
-Deno.test("problems: in a short run, a dead thread comes before the check that it made fail", () => {
-  const threadError = {
-    node: "n0",
-    text: "KeyError",
-    endsThread: true,
-  } as never;
-  const { headline, details } = problemWords(
-    resultOf(undefined, {
-      findings: [finding({ operations: [] })],
-      isShort: true,
-      threadError,
-    }),
-  );
-  assertEquals([headline, details[0]], [
-    "a thread of n0 died of KeyError",
-    "The failed check: wrong.",
-  ]);
 });
 
 Deno.test("fixes: each one without facts has a sentence of its own", () => {

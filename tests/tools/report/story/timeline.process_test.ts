@@ -1,7 +1,6 @@
 /** The timeline of a whole run of `gyre sim --verbose`, and the notes below it. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { examined } from "../../../support/diagnosis/diagnosed.ts";
-import { changeLines } from "../../../../lib/tools/search/short_run.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
 import {
   assertMatch,
@@ -199,7 +198,7 @@ test("timeline: a node that is ignored is marked, and not called stuck", async (
   assert(!text.includes("stuck"), text);
 });
 
-test("the headline describes the smallest run, and a note the other failure before it", async () => {
+test("shrinking doesn't turn a failure into that of a second bug", async () => {
   const { text } = await sim("4 --bin BIN", () => {
     let sum = 0;
     return ({ type, delta = 0 }) => {
@@ -207,34 +206,7 @@ test("the headline describes the smallest run, and a note the other failure befo
       return type === "read" && sum > 0 ? { value: sum } : {};
     };
   });
-  assertMatch(
-    text,
-    /^Seed 1 fails: n\d's final read returned /,
-  );
-  assertMatch(
-    text,
-    /\nBefore shrinking, this seed failed in another way.*missing field 'value'/,
-  );
-  assert(
-    !(await sim("4 --bin BIN", racy(true))).text.includes("Before shrinking"),
-  );
-});
-
-Deno.test("the same rejected output is no other failure, even if it loses no value in the smallest run", () => {
-  const resultOf = (node: string, result: number[]) =>
-    testOn(
-      ["3a"],
-      [{ f: "add", value: 1 }, { f: "read", final: true, result }],
-      {
-        rejections: [{
-          kind: "invalid-output",
-          nodes: [node],
-          text: `${node} printed text`,
-          line: "hello",
-        }],
-      },
-    ).result;
-  assertEquals(changeLines(resultOf("n3", []), resultOf("n0", [1])), []);
+  assertMatch(text, /^Seed 1 fails: .*missing field 'value'/);
 });
 
 test("a failure that needs more clients than the challenge has says so, and no other does", async () => {
@@ -267,16 +239,4 @@ test("a failure that needs an added fault says so before its cause", async () =>
     text,
     /^Seed .*\nThis run has the fault crash\. Challenge 3a has no crash, and \d+ seeds passed that way\.\nTo search without added faults: sim 3a --bin BIN --verbose\n/,
   );
-});
-
-Deno.test("crashes differ by their errors, and not by their last inputs", () => {
-  const crash = (text: string, input: string) =>
-    testOn(["1"], [], {
-      outcome: "failed",
-      failure: `n0 crashed: ${text}, after ${input}`,
-      pipeEvents: [{ t: 1, e: "exit", node: "n0", text }],
-    }).result;
-  const notes = (text: string) =>
-    changeLines(crash("no key 1", "read"), crash(text, "write")).length;
-  assertEquals([notes("no key 2"), notes("nil map")], [0, 1]);
 });

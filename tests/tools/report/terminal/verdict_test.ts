@@ -614,7 +614,10 @@ Deno.test("a node that never replies to init is shown with the error in its log"
   const error = "OSError: [WinError 10038] (raft.py:86)";
   const lines = verdictOn("echo", [], {
     ...withoutInit("n1"),
-    warnings: { n0: { text: "warning: other" }, n1: { text: error } },
+    warnings: {
+      n0: { node: "n0", atMs: 0, text: "warning: other" },
+      n1: { node: "n1", atMs: 0, text: error },
+    },
   });
   assertEquals(lines[1], `  The log of n1: ${error}`);
   assertEquals(lines[2]!.startsWith("Fix: on Windows, select()"), true);

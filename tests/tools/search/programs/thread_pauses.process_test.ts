@@ -146,7 +146,7 @@ test("pauses: at one line, they are as long as those of the seed, or longer", ()
     }
   }));
 
-Deno.test("a search that fails after a thread has died starts with its error, and gives no fix", async () => {
+Deno.test("a search that fails after a thread has died shows its error beside the failed check, and gives no fix", async () => {
   const { result, options, ...summary } = await testProgram(
     "3c --time-limit 2 --recovery-time 6",
     broadcast(tellAll),
@@ -163,9 +163,9 @@ Deno.test("a search that fails after a thread has died starts with its error, an
   const text = textWith({ isShort: true, threadError: died });
   match(
     text,
-    /^.*[Aa] thread of n1 died of KeyError: 1\.\n[^]*\n {2}The failed check: n\d is missing/,
+    /^.*is missing[^]*\nSeen: a thread or task of n1 .*: KeyError: 1\n/,
   );
-  assert(!/Fix:|uncaught error or a panic/.test(text), text);
+  assert(!text.includes("Fix:"), text);
   match(textWith({ isShort: true, threadError }), /^.*is missing[^]*Fix:/);
   match(textWith({ threadError: died }), /^.*is missing[^]*Fix:/);
 });

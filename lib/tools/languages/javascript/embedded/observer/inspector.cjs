@@ -3,6 +3,8 @@ const { callSites, guarded, ownPath } = require("./stacks.cjs");
 
 const session = new (require("node:inspector").Session)();
 const scripts = [];
+/** Matches all that V8 counts as the end of a line. */
+const LINE_BREAK = /\r\n|[\r\n\u2028\u2029]/;
 /** Deno's function that delivers the inspector's replies. */
 let deliver;
 
@@ -45,7 +47,7 @@ function watchScripts(listener) {
  * with the same name captures a stack at the first word of each line.
  */
 function originsInDeno(filename, code) {
-  const columns = code.split("\n").map((text) =>
+  const columns = code.split(LINE_BREAK).map((text) =>
     /^\s*(\/[/*]|\* )/.test(text) ? -1 : text.search(/\w/)
   );
   const marks = columns.map((column) =>
@@ -75,4 +77,4 @@ session.connect();
 post("Profiler.enable");
 post("Profiler.startPreciseCoverage", { callCount: true, detailed: true });
 
-module.exports = { countedScripts, post, scripts, watchScripts };
+module.exports = { countedScripts, LINE_BREAK, post, scripts, watchScripts };

@@ -3,7 +3,7 @@
  * in each loop reports it in advance. The report is withdrawn if the loop ends after all.
  */
 const { setImmediate } = require("node:timers");
-const { post, watchScripts } = require("./inspector.cjs");
+const { LINE_BREAK, post, watchScripts } = require("./inspector.cjs");
 const { guarded, stackIndex } = require("./stacks.cjs");
 
 const LOOP =
@@ -20,7 +20,7 @@ const suspects = new Map();
 
 /** Returns a function that removes the breakpoint. */
 function setBreakpoint({ scriptId, code }, offset, listener) {
-  const lines = code.slice(0, offset).split("\n");
+  const lines = code.slice(0, offset).split(LINE_BREAK);
   const { breakpointId } = post("Debugger.setBreakpoint", {
     location: {
       scriptId,

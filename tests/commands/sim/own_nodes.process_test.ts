@@ -1,6 +1,6 @@
 /** A search of Gyre's own nodes must not pass for a search of the user's program. */
 import { assertEquals } from "@std/assert";
-import { searchOfFolder } from "../../../lib/commands/suggestions/folder_search.ts";
+import { needsBin } from "../../../lib/commands/sim/arguments.ts";
 import { SIM } from "../../../lib/commands/sim/flags.ts";
 import { describeOwnNodes } from "../../../lib/commands/sim/own_nodes.ts";
 import { programsIn } from "../../../lib/tools/languages/programs.ts";
@@ -22,7 +22,7 @@ function inFolder<T>(files: Record<string, string>, run: () => T): T {
 
 function lastLineOf(line: string, files: Record<string, string> = {}) {
   const parsed = parseWithoutHelp(SIM, words(line));
-  return inFolder(files, () => describeOwnNodes(parsed, "npx gyre sim")?.last);
+  return inFolder(files, () => describeOwnNodes(parsed)?.last);
 }
 
 posixTest(
@@ -34,40 +34,44 @@ posixTest(
       lastLineOf("-w echo --bin main.py", files),
       lastLineOf("--node a.ts", files),
       lastLineOf("--node a.ts --replay link", files),
-      lastLineOf("-w echo", files),
       lastLineOf("-w echo"),
     ], [
       undefined,
       undefined,
       fact,
-      `${fact} To test your code: npx gyre sim -w echo --bin main.py`,
       `${fact} To test your code, name a workload, and add --bin PROGRAM.`,
     ]);
   },
 );
 
 posixTest(
-  "own nodes: the suggested search fits the programs of the folder",
+  "own nodes: in a folder with a program, a search tests that program",
   () => {
-    const search = (files: Record<string, string>, workload?: string) =>
-      inFolder(files, () => searchOfFolder(workload)?.join(" "));
-    assertEquals([
-      search({ "main.py": "this is not Python" }, "callbacks"),
-      search({ "main.py": NODE }, "kafka-raft"),
-      search({ "main.py": `${NODE}# pending_count` }),
-      search({ "main.py": NODE }),
-      search({ "echo.py": NODE, "kafka.py": NODE }, "echo"),
-      search({ "notes.txt": "" }, "echo"),
-      search({ "main.py": NODE, "deno.json": '{ "name": "@gyre/node" }' }),
-    ], [
-      "-w callbacks --bin main.py",
-      "-w kafka --bin main.py",
-      "-w callbacks --bin main.py",
-      "all --bin main.py",
-      "all",
-      undefined,
-      undefined,
-    ]);
+    const program = { "main.py": NODE };
+    const cases: [string, Record<string, string>, boolean][] = [
+      ["-w callbacks", program, true],
+      ["--seeds 3", program, true],
+      ["-w echo --twice", program, true],
+      ["-w callbacks", { "main.py": "this is not Python" }, true],
+      ["-w echo", { "echo.py": NODE, "kafka.py": NODE }, true],
+      ["-w kafka-raft", program, false],
+      ["--replay link", program, false],
+      ["--node a.ts", program, false],
+      ["-w echo", { "notes.txt": "" }, false],
+      [
+        "-w echo",
+        { ...program, "deno.json": '{ "name": "@gyre/node" }' },
+        false,
+      ],
+    ];
+    for (const [line, files, expected] of cases) {
+      const parsed = parseWithoutHelp(SIM, words(line));
+      assertEquals(
+        inFolder(files, () => needsBin(parsed)),
+        expected,
+        `${line} with ${Object.keys(files)}`,
+      );
+    }
   },
 );
 

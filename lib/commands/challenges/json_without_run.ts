@@ -1,0 +1,53 @@
+/** The line of `--json` for a command that ends without a run. Scripts can rely on getting one. */
+import {
+  ProgramError,
+  type UnstartedReason,
+} from "../../tools/languages/shared/program_errors.ts";
+import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
+import { resultText } from "../../tools/report/terminal/result_text.ts";
+import { UsageError } from "../../util/usage.ts";
+
+/** The fields of that line. */
+interface JsonWithoutRun {
+  verdict: UnstartedReason | "refused" | "unknown";
+  passed: boolean;
+  candidates?: readonly string[] | undefined;
+  reservations: readonly unknown[];
+  text: readonly string[];
+}
+
+/** Describes a result that has neither a run nor a search. */
+export function jsonOfPlainResult(result: CommandResult): JsonWithoutRun {
+  const { grade, reservations } = result.ending;
+  const errorLines = result.kind === "error" ? result.error.split("\n") : [];
+  return {
+    verdict: grade === "refused" ? "not-started" : "unknown",
+    passed: grade === "valid",
+    reservations,
+    text: [result.summary, ...resultText(result), ...errorLines],
+  };
+}
+
+/**
+ * Prints a line for each challenge that a wrong argument or program keeps from running.
+ *
+ * @param ids The challenges of a table. Without any, there is a single line.
+ */
+export function printRefusal(
+  error: unknown,
+  ids: readonly string[] = [],
+): void {
+  if (!(error instanceof UsageError)) return;
+  const programError = error instanceof ProgramError ? error : undefined;
+  const json: JsonWithoutRun = {
+    verdict: programError?.reason ?? "refused",
+    passed: false,
+    candidates: programError?.candidates,
+    reservations: [],
+    text: error.message.split("\n"),
+  };
+  const lines = ids.map((id) => ({ challenge: { id }, ...json }));
+  for (const line of lines.length > 0 ? lines : [json]) {
+    console.log(JSON.stringify(line));
+  }
+}
