@@ -77,7 +77,7 @@ export const DESCRIPTIONS: Readonly<Record<string, WorkloadDescription>> = {
       },
     },
     demands: [
-      "Each node's [final read](glossary.md) must contain every acknowledged value. Challenges 3d and 3e also [limit messages and latency](../solutions/gyre-test.md#efficiency).",
+      "Each node's [final read](glossary.md) must contain every value that a node has acknowledged, or has returned in an earlier read. Challenges 3d and 3e also [limit messages and latency](../solutions/gyre-test.md#efficiency).",
     ],
   },
   "g-counter": {
@@ -123,6 +123,7 @@ export const DESCRIPTIONS: Readonly<Record<string, WorkloadDescription>> = {
     },
     demands: [
       "A log's offsets must increase, but may have gaps. An offset must have the same message on all nodes. A poll may stop before the end of a log, but it must not skip a message. In the end, polls must return every acknowledged message.",
+      "A poll may return only messages that clients have sent, each at a single offset. A client commits the offsets of each poll. If the node refuses that commit, the client discards the poll, and Maelstrom counts its messages as skipped.",
     ],
   },
   "txn-rw-register": {
@@ -175,7 +176,7 @@ export const DESCRIPTIONS: Readonly<Record<string, WorkloadDescription>> = {
       read: { fields: {}, meaning: "Return all elements, in any order." },
     },
     demands: [
-      "Each node's final read must contain every acknowledged element.",
+      "Each node's final read must contain every element that a node has acknowledged, or has returned in an earlier read.",
     ],
   },
   "pn-counter": {

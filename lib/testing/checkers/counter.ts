@@ -38,6 +38,13 @@ const MAX_LISTED_SUMS = 3;
  * confirmed additions and any of those with an unknown outcome. With `inMemory`, a
  * crash may also lose confirmed additions, but all final reads must agree.
  *
+ * Promise: Each final read returns the sum of the acknowledged additions.
+ * Source: docs/reference/requests.md#g-counter
+ *
+ * Promise: In the simulator, each read returns a sum that was possible at its
+ * time.
+ * Source: docs/nodes/testing.md#checks
+ *
  * @param history Operations `add`, whose value is the amount to add, and `read`.
  * @param options The guarantees that the counter gives for reads.
  */

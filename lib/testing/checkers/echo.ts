@@ -21,6 +21,12 @@ export interface EchoOptions {
  * Checks that each successful operation of kind `f` returned the value that was
  * sent.
  *
+ * Promise: A node returns the text that it got.
+ * Source: docs/reference/requests.md#echo
+ *
+ * Promise: A node doesn't refuse an echo.
+ * Source: docs/reference/verdicts.md#errors-and-missing-replies
+ *
  * @param history The run's operations. Kinds other than `f` are ignored.
  * @param f The kind of operation to check.
  * @param options Whether a node may refuse an operation.

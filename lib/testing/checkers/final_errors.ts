@@ -51,6 +51,9 @@ function isFinalRetry(
 /**
  * Returns a finding for the first node that refused the last retry of a final
  * request.
+ *
+ * Promise: In a search, a node doesn't refuse a final read five times.
+ * Source: docs/reference/verdicts.md#the-checks-of-a-search
  */
 export function checkFinalErrors(history: readonly HistoryEntry[]): Finding[] {
   const retries = history.filter(isFinalRetry);

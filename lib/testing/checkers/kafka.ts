@@ -56,6 +56,14 @@ import type { LogCheckName } from "./check_name.ts";
  *   lower offset than it has already confirmed or reported. At the end, all nodes
  *   report the same offsets, and these are at least as high as every confirmed commit.
  *
+ * Promise: A log has increasing offsets, with one sent message at each, and
+ * polls skip and lose none.
+ * Source: docs/reference/requests.md#kafka
+ *
+ * Promise: In the simulator, committed offsets never decrease, and reach all
+ * nodes.
+ * Source: docs/nodes/testing.md#checks
+ *
  * @param history Operations with these fields:
  *   - `send`: `key` is the log, `value` is the message, and `result` is its offset.
  *   - `poll`: `value` maps logs to offsets, and `result` maps them to lists of

@@ -84,6 +84,12 @@ export interface RegistersOptions {
  * as in Maelstrom, an operation that was refused did not happen, and a read that
  * returns `null` is compatible with any value.
  *
+ * Promise: The operations on each key are linearizable.
+ * Source: docs/reference/requests.md#lin-kv
+ *
+ * Promise: In a run that forces elections, errors 20 and 22 are true as well.
+ * Source: docs/solutions/raft.md#forced-elections
+ *
  * @param history Operations `read`, `write` and `cas`.
  * @param maxSteps The maximum number of search steps per key, by default a million.
  *   If the search needs more, the outcome is "unknown".

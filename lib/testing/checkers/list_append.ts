@@ -79,6 +79,10 @@ export interface ListAppendOptions {
  * Elements that were never read come last in their list, in an unknown order, so the
  * checker can miss an anomaly that involves them.
  *
+ * Promise: A reply repeats the steps, and the transactions keep the consistency
+ * model.
+ * Source: docs/reference/requests.md#txn-list-append
+ *
  * @param history The `txn` operations.
  * @param options The guarantees to check.
  * @throws {RangeError} `consistencyModels` contains a name that is not a

@@ -46,6 +46,13 @@ const CHECK = "set";
  * With `inMemory`, an element may be lost if every process that confirmed or
  * returned it has crashed, but the final reads must agree.
  *
+ * Promise: Each final read has every acknowledged element.
+ * Source: docs/reference/requests.md#g-set
+ *
+ * Promise: In the simulator, each read returns only what the additions so far
+ * could have produced.
+ * Source: docs/nodes/testing.md#checks
+ *
  * @param history The `add` and `read` operations.
  * @param options Further requirements for reads.
  */

@@ -81,6 +81,13 @@ const ANOMALIES_WITHOUT_OWN_CHECK: readonly Anomaly[] = [
  * order in which each node read the values. Strict serializability adds real-time
  * order. Only a committed transaction's last write to a key creates dependencies.
  *
+ * Promise: A reply repeats the steps, and the transactions keep the consistency
+ * model.
+ * Source: docs/reference/requests.md#txn-rw-register
+ *
+ * Promise: In the simulator, all nodes agree in the end.
+ * Source: docs/nodes/testing.md#checks
+ *
  * @param history The `txn` operations. Final transactions must be read-only.
  * @param options The guarantees to check.
  * @throws {RangeError} `consistencyModels` contains a name that is not a

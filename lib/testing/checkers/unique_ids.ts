@@ -6,6 +6,9 @@ import type { Finding, HistoryEntry } from "./history.ts";
 /**
  * Checks that every successful operation returned an id, and that all ids differ.
  *
+ * Promise: No node returns an id that any node has returned before.
+ * Source: docs/reference/requests.md#unique-ids
+ *
  * @param history Operations whose results are ids.
  */
 export function checkUniqueIds(history: readonly HistoryEntry[]): Finding[] {

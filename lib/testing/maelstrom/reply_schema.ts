@@ -103,6 +103,9 @@ export function findSchemaErrors(
  * details of the violation, or `undefined` if the reply is valid or there is no
  * schema. In the details, `keys` names the missing fields, and `values` holds
  * the values of the schema's other fields.
+ *
+ * Promise: A reply has all of the listed fields, and no others.
+ * Source: docs/reference/requests.md#requests-and-replies
  */
 export function checkReplySchema(
   body: Body,

@@ -141,7 +141,12 @@ function isOptional(
   return type !== undefined && optionalRequestTypes.includes(type);
 }
 
-/** In Maelstrom, a test is invalid if no request of some type succeeded. */
+/**
+ * In Maelstrom, a test is invalid if no request of some type succeeded.
+ *
+ * Promise: Each type of request succeeds at least once.
+ * Source: docs/reference/verdicts.md#errors-and-missing-replies
+ */
 function checkEachTypeSucceeds(history: readonly HistoryEntry[]): Finding[] {
   return checkSucceeded(history).map((finding) =>
     finding.kind === "none-succeeded"
@@ -150,6 +155,10 @@ function checkEachTypeSucceeds(history: readonly HistoryEntry[]): Finding[] {
   );
 }
 
+/**
+ * Promise: The share of the requests that `--availability` names succeeds.
+ * Source: docs/reference/verdicts.md#errors-and-missing-replies
+ */
 function checkAvailability(
   history: readonly HistoryEntry[],
   availability: number,

@@ -55,6 +55,10 @@ export function findProvenFailures(record: TestRecord): Finding[] {
 /**
  * Returns the first wrong output as a failure, in a workload of Gyre's own.
  * The history then lacks replies, so it must not be checked.
+ *
+ * Promise: In the callback exercise, a node answers every request, so it prints
+ * no line that loses a reply.
+ * Source: docs/reference/verdicts.md#errors-and-missing-replies
  */
 export function findWrongOutput(
   { options, rejections: [first] }: TestRecord,

@@ -326,6 +326,10 @@ export class Processes {
     return !this.#isOver && !this.#ended.has(node);
   }
 
+  /**
+   * Promise: A node's process runs until the test ends.
+   * Source: docs/reference/verdicts.md#what-fails-a-test
+   */
   #handleExit(
     node: string,
     exit: ProcessExit,

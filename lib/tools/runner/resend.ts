@@ -61,6 +61,10 @@ export interface ResendContext {
 /**
  * Sends requests again, one at a time. Any reply counts, even an error or a
  * late one.
+ *
+ * Promise: In a search, a node answers a request that is sent again after the
+ * faults.
+ * Source: docs/reference/verdicts.md#the-checks-of-a-search
  */
 export class Resender {
   /**

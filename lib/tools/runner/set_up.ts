@@ -115,6 +115,9 @@ export async function startNodes(
 /**
  * Sends a request from a new client, and checks the reply.
  *
+ * Promise: A node answers `init` and `topology` correctly, and in time.
+ * Source: docs/reference/verdicts.md#what-fails-a-test
+ *
  * @param schema The reply's fields. Without it, the reply may have any.
  * @throws {SetUpFailure} There is no correct reply in time.
  */

@@ -49,6 +49,10 @@ function withoutSecondReplies(result: TestResult): TestResult {
   return { ...result, rejections };
 }
 
+/**
+ * Promise: In a search, a node prints no line that Maelstrom rejects.
+ * Source: docs/reference/verdicts.md#the-checks-of-a-search
+ */
 function judgeAllChecks(result: TestResult, demands: Demands): TestResult {
   // A run that has ended early keeps its verdict.
   if (result.failure !== undefined) return { ...result, isShort: true };
@@ -123,7 +127,12 @@ export function hasOnlyRaces({ findings }: TestResult): boolean {
   return findings[0]?.kind === "data-race";
 }
 
-/** Returns the first data race as a finding. */
+/**
+ * Returns the first data race as a finding.
+ *
+ * Promise: In a search, a race detector reports no data race.
+ * Source: docs/reference/verdicts.md#the-checks-of-a-search
+ */
 function findFirstRace({ races = [] }: TestResult): Finding[] {
   return races.slice(0, 1).map((race) => ({
     check: "threads",
@@ -136,6 +145,9 @@ function findFirstRace({ races = [] }: TestResult): Finding[] {
 
 /**
  * Finds the first final request without a reply. All faults had ended by then.
+ *
+ * Promise: In a search, a node answers its final read.
+ * Source: docs/reference/verdicts.md#the-checks-of-a-search
  */
 function findStuckNode(history: readonly HistoryEntry[]): Finding[] {
   const stuck = history.find(({ final, unanswered }) => final && unanswered);

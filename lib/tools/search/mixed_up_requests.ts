@@ -13,6 +13,10 @@ import type { TestResult } from "../runner/result.ts";
  * Returns a failure if a node sent exactly as many surplus replies as it left
  * requests unanswered. A run with a fault never fails, because a retry can
  * cause the former, and a lost message the latter.
+ *
+ * Promise: Without faults, a node doesn't answer one request twice and another
+ * one never.
+ * Source: docs/reference/verdicts.md#the-checks-of-a-search
  */
 export function findMixedUpRequests(result: TestResult): Finding[] {
   const { history, rejections } = result;

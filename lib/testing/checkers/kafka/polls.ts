@@ -42,6 +42,10 @@ interface Consumer {
  *
  * - `unseen`: every acknowledged message is returned by a successful poll.
  * - `refused-commit`: no client skips the messages of a failed poll.
+ *
+ * Promise: Each acknowledged message reaches a client, in a poll whose commit
+ * succeeds.
+ * Source: docs/reference/requests.md#kafka
  */
 export function checkPolls(history: readonly HistoryEntry[]): Finding[] {
   const polls = collectAnsweredPolls(history);

@@ -104,6 +104,10 @@ export function setTest(
  * duplicate elements are allowed. If no final read succeeded, the last
  * successful read is checked instead. A pass becomes undecided if those reads
  * contain no added element.
+ *
+ * Promise: Each final read has every value that was acknowledged or read
+ * before.
+ * Source: docs/reference/requests.md#broadcast
  */
 function checkLastReads(history: readonly HistoryEntry[]): Finding[] {
   const reads = history.filter(isSuccessfulRead).filter(hasListResult);

@@ -228,7 +228,13 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
   };
 }
 
-/** Reports only the problems that Maelstrom's own checker would find. */
+/**
+ * Reports only the problems that Maelstrom's own checker would find.
+ *
+ * Promise: A log has increasing offsets, with one sent message at each, and
+ * polls skip and lose none.
+ * Source: docs/reference/requests.md#kafka
+ */
 function checkLikeMaelstrom(history: readonly HistoryEntry[]): Finding[] {
   // Maelstrom doesn't notice if a client's first poll of a log skips the log's
   // first messages. A poll from offset 0 is therefore checked only from the first

@@ -97,6 +97,9 @@ function summarize(
 /**
  * Checks only the successful final reads, as Maelstrom does. Failed additions are
  * treated as indeterminate, so the sum may or may not include them.
+ *
+ * Promise: Each final read returns the sum of the acknowledged additions.
+ * Source: docs/reference/requests.md#g-counter
  */
 function checkFinalSums(history: readonly HistoryEntry[]): Finding[] {
   const relevantEntries = history.filter(({ f, final }) =>

@@ -73,6 +73,10 @@ interface Circumstances {
 /**
  * Grades a test. The summary has no `hints` and no `reservations` yet: the
  * caller adds those.
+ *
+ * Promise: With `--strict`, no node is stuck, no hint shows a mistake, and no
+ * option makes the challenge easier.
+ * Source: docs/reference/verdicts.md#--strict
  */
 export function summarizeTest(
   result: TestResult,
@@ -177,6 +181,9 @@ function findWeaknesses(
 /**
  * Compares the figures with a challenge's limits. A miss that the test's
  * options explain is returned as `inflated`, and doesn't count.
+ *
+ * Promise: In 3d and 3e, the messages and the latencies stay below the limits.
+ * Source: docs/solutions/gyre-test.md#efficiency
  */
 function judgeLimits(
   figures: Figures,
