@@ -23,7 +23,7 @@ for line in sys.stdin:
     elif body["type"] == "broadcast":
         values.append(body["message"])
     elif body["type"] == "read" and len(values) > 2:
-        # Bug: a read has no such field. The error ends the main thread, but not the process.
+        # Bug: a read has no such field. This ends only the main thread.
         reply["messages"] = values[body["since"]:]
     elif body["type"] == "read":
         reply["messages"] = values

@@ -2,12 +2,13 @@
 import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import type { Finding } from "../../../lib/testing/checkers/history.ts";
+import { findDeadThread } from "../../../lib/tools/diagnosis/analysis/node_error.ts";
 import type {
   ThreadError,
   TimedError,
 } from "../../../lib/tools/runner/log_errors.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
-import { historyOf, SILENT } from "../../support/runner/records.ts";
+import { historyOf, messageOf, SILENT } from "../../support/runner/records.ts";
 import { examined } from "../../support/diagnosis/diagnosed.ts";
 import {
   finding,
@@ -117,4 +118,53 @@ Deno.test("dead thread: a harmless one doesn't hide the logged error at which a 
     /, after it had logged ValueError$/,
   );
   assertEquals(headlineWith(logged).includes("Error"), false);
+});
+
+Deno.test("dead thread: it leads a missing addition if its node then stopped talking to its peers", () => {
+  const leads = (
+    sentMs: number[],
+    addedMs: number,
+    kind: Finding["kind"] & string = "wrong-sum",
+  ) => {
+    const sent = sentMs.map((ms) => ({
+      ...messageOf("n0", "n1"),
+      sentUs: ms * 1000,
+    }));
+    const reply = {
+      ...messageOf("n0", "n1"),
+      sentUs: 9e6,
+      line: '{"body":{"in_reply_to":1}}',
+    };
+    const others = [reply, { ...messageOf("n0", "c1"), sentUs: 9e6 }, {
+      ...messageOf("n1", "n0"),
+      sentUs: 9e6,
+    }];
+    return findDeadThread(resultOf(undefined, {
+      isShort: true,
+      threadError: KEY_ERROR,
+      nodes: ["n0", "n1"],
+      messages: [...sent, ...others],
+      history: historyOf({ f: "add", node: "n0", invokedAt: addedMs }, {
+        f: "read",
+        node: "n0",
+        invokedAt: 9000,
+      }),
+      findings: [finding({ kind })],
+    })) !== undefined;
+  };
+  assertEquals([leads([2000], 3000), leads([2000], 2400, "missing-values")], [
+    true,
+    true,
+  ]);
+  assertEquals({
+    neverTalked: leads([], 3000),
+    passedItOn: leads([2000], 1000),
+    talkedLater: leads([2000, 2800], 3000),
+    otherProblem: leads([2000], 3000, "duplicate"),
+  }, {
+    neverTalked: false,
+    passedItOn: false,
+    talkedLater: false,
+    otherProblem: false,
+  });
 });

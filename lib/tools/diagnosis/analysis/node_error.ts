@@ -68,15 +68,14 @@ export function findSuspectThread(result: TestResult): ThreadError | undefined {
 }
 
 /**
- * Returns the suspect error of a thread if the run ties it to the first problem: its node
- * then stopped answering, or kept its callbacks. The verdict leads with that error.
+ * Returns the suspect error of a thread if the run ties it to the first problem: its node then
+ * stopped answering, passing on values or reaping. The verdict leads with that error.
  */
 export function findDeadThread(result: TestResult): ThreadError | undefined {
   const error = findSuspectThread(result);
   if (error === undefined) return undefined;
-  const isTied = explainsSilence(error, result) ||
-    keepsCallbacksAfter(error, result);
-  return isTied ? error : undefined;
+  const ties = [explainsSilence, withholdsAdditionAfter, keepsCallbacksAfter];
+  return ties.some((isTied) => isTied(error, result)) ? error : undefined;
 }
 
 /**
@@ -132,6 +131,29 @@ export function findNamedError(result: TestResult): TimedError | undefined {
 /** Returns the crash or the dead thread with which a verdict begins. */
 export function findLeadingError(result: TestResult): ThreadError | undefined {
   return findCrash(result) ?? findDeadThread(result);
+}
+
+/**
+ * Whether the first problem is a missing addition, and a node has stopped talking to its
+ * peers at its error: it did so before, but not after its last addition.
+ */
+function withholdsAdditionAfter(
+  { node, atMs }: ThreadError,
+  result: TestResult,
+): boolean {
+  const { messages, nodes = [], history } = result;
+  const [problem] = listProblems(result);
+  if (problem?.kind !== "missing-values" && problem?.kind !== "wrong-sum") {
+    return false;
+  }
+  const lastSent = messages.findLast(({ src, dest, line }) =>
+    src === node && nodes.includes(dest) && !line.includes('"in_reply_to"')
+  );
+  const lastAddition = history.findLast((entry) =>
+    entry.node === node && entry.f === "add" && entry.status === "ok"
+  );
+  if (!lastSent || !lastAddition) return false;
+  return lastSent.sentUs / 1000 <= Math.min(atMs, lastAddition.invokedAt);
 }
 
 /** Whether the first problem is that a node kept callbacks after its error, as it does if its reaper has died. */

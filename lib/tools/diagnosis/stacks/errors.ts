@@ -106,6 +106,7 @@ export const ERROR_ELSEWHERE: StackRule = {
 function findUncaughtError(
   { result, lines }: StackedRun,
 ): UntimedError | undefined {
+  if (findSilencingError(result)) return undefined; // that one's lines matter instead
   return hasStack(result.threadError) ? result.threadError : lines?.uncaught;
 }
 
