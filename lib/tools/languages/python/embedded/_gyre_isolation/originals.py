@@ -3,14 +3,16 @@
 from _thread import _count as count_threads
 from _thread import get_ident
 from os import write
-from sys import gettrace, settrace
+from sys import getprofile, gettrace, setprofile, settrace
 from time import monotonic, sleep
 
 __all__ = [
     "count_threads",
     "get_ident",
+    "getprofile",
     "gettrace",
     "monotonic",
+    "setprofile",
     "settrace",
     "sleep",
     "write",

@@ -3,6 +3,7 @@
 Before 3.11, CPython copies a frame's variables into a dictionary before each call of a
 trace function, and writes them back afterwards (python/cpython#74929). If another
 thread or a signal handler assigns a variable of a closure in between, that is undone.
+3.11 does that only if the trace function reads f_locals.
 """
 
 from __future__ import annotations
@@ -29,13 +30,16 @@ class CallAtRelease(partial):  # type: ignore[misc]
 
 
 def keep_variables(trace: Trace) -> Trace:
+    """Protects a trace function that doesn't read f_locals."""
+    return renew_variables(trace) if WRITES_BACK else trace
+
+
+def renew_variables(trace: Trace) -> Trace:
     """Returns a trace function that renews the copy just before it is written back.
 
     Reading f_locals renews it. But Python could switch threads between that instruction
     and the return, so the read happens while the returning call releases its variables.
     """
-    if not WRITES_BACK:
-        return trace
 
     def trace_and_renew(frame: FrameType, event: str, argument: Any) -> Any:
         code = frame.f_code

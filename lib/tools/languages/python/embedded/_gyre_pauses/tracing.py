@@ -8,6 +8,7 @@ from functools import partial
 
 from _gyre_files import is_own
 from _gyre_isolation.originals import gettrace, settrace
+from _gyre_isolation.signals import handles_recurring_signal
 from _gyre_isolation.variables import can_trace, keep_variables
 
 from . import unchanged
@@ -20,7 +21,6 @@ from .pauses import (
     reach,
     reach_start,
 )
-from .signals import handles_recurring_signal
 from .switch_points import (
     IF_CALLED_C,
     IF_JUMPED_BACK,
