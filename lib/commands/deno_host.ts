@@ -19,6 +19,8 @@ export function denoHost(main: ImportMeta, version: string): Host {
     version,
     main: main.url,
     self: () => describeSelf(main.filename ?? main.url),
+    hasVariable: (variable) =>
+      isGranted({ name: "env", variable }) && Deno.env.has(variable),
     beforeCommand: (name) => beforeCommand(name, main),
     beforeNode,
   };

@@ -1,8 +1,9 @@
 /** Runs `gyre`: one of its commands, or the node of a workload. */
 import { runProgram } from "../core/stdio/run.ts";
 import { type Connect, connectTo } from "../core/stdio/serve.ts";
+import { WATCH_VARIABLE } from "../util/call_line.ts";
 import { type Command, COMMANDS, type Self } from "./commands.ts";
-import { SUBCOMMANDS } from "./nodes.ts";
+import { SUBCOMMANDS, WATCHED_SUBCOMMANDS } from "./nodes.ts";
 
 /** Empty in a checkout. `scripts/commit.ts` fills it in for the binary. */
 const BUILD_COMMIT: string = "";
@@ -17,6 +18,8 @@ export interface Host {
    * nodes.
    */
   self(): Omit<Self, "version">;
+  /** Whether an environment variable is set. It must not ask for a permission. */
+  hasVariable?(name: string): boolean;
   /** Returns an exit code if a command can't run, after printing why. */
   beforeCommand?(name: string): number | undefined;
   /** Prepares the process for a node. Returns an exit code if the node can't run. */
@@ -59,9 +62,10 @@ export async function runNode(
   host: Host,
   connect: Connect = connectTo({}),
 ): Promise<number> {
+  const isWatched = host.hasVariable?.(WATCH_VARIABLE);
   const refusal = await host.beforeNode?.(args);
   if (refusal !== undefined) return refusal;
-  return await runProgram(SUBCOMMANDS, {
+  return await runProgram(isWatched ? WATCHED_SUBCOMMANDS : SUBCOMMANDS, {
     name: "gyre",
     does: "Maelstrom nodes whose RPC callbacks never leak",
     version: BUILD_COMMIT ? `${host.version} (${BUILD_COMMIT})` : host.version,

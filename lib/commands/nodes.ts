@@ -11,6 +11,7 @@ import {
   REPLICA_DEFAULTS,
   type ReplicaOptions,
 } from "../protocols/raft/options.ts";
+import { formatCallLine } from "../util/call_line.ts";
 import { errorMessage } from "../util/describe_error.ts";
 import { ErrorCode, RpcError } from "../util/errors.ts";
 import { memoized } from "../util/memoized.ts";
@@ -234,3 +235,18 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     },
   },
 };
+
+/** The subcommands during a test of the callback exercise: each callback logs its call. */
+export const WATCHED_SUBCOMMANDS: typeof SUBCOMMANDS = {
+  ...SUBCOMMANDS,
+  callbacks: { ...SUBCOMMANDS["callbacks"]!, load: loadLoggingCallbacks },
+};
+
+async function loadLoggingCallbacks(): Promise<SetUp> {
+  const { callbacksWith } = await import("../protocols/solutions/callbacks.ts");
+  return (node) =>
+    callbacksWith(node, (dest, body) => {
+      const logCall = () => console.error(formatCallLine(msgId));
+      const msgId: number = node.rpc(dest, body, logCall);
+    });
+}

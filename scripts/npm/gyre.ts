@@ -11,6 +11,8 @@ import {
 const host: Host = {
   version: config.version,
   main: import.meta.url,
+  // In Deno, reading a variable could ask for a permission.
+  hasVariable: (name) => !("Deno" in globalThis) && name in process.env,
   self() {
     const [file, script] = [process.execPath, process.argv[1]!];
     if (!("Deno" in globalThis)) {

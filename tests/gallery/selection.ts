@@ -26,7 +26,7 @@ const COMMANDS: Readonly<Record<Folder, string>> = {
 export function readNames(): Names {
   const namesIn = (folder: Folder) =>
     readdirSync(new URL(folder, import.meta.url))
-      .filter((name) => !/^node\.|\.out$/.test(name))
+      .filter((name) => !/^(node|exercise)\.|\.out$/.test(name))
       .sort();
   return { entries: namesIn("entries"), programs: namesIn("programs") };
 }

@@ -10,6 +10,9 @@ import { newFolder } from "./folder.ts";
 import { readableJson } from "./json.ts";
 import { isQuoted } from "../support/quoted.ts";
 
+/** A solution of the callback exercise, which entries may use instead of `node.cjs`. */
+const EXERCISE_LIBRARY = "exercise.cjs";
+
 /** The parts of the output that depend on the real clock, or on the length of the temporary folder's path. */
 const VARYING: readonly [RegExp, string][] = [
   [/\d{8}T\d{6}\.\d{3}Z/g, "$TIME"],
@@ -25,7 +28,8 @@ export function folderFor(
   const { name, path } = entry;
   const folder = newFolder();
   Deno.writeTextFileSync(join(folder, name), source, { mode: 0o755 });
-  const library = `node${extname(name)}`;
+  const usesExercise = source.includes(EXERCISE_LIBRARY);
+  const library = usesExercise ? EXERCISE_LIBRARY : `node${extname(name)}`;
   const from = join(dirname(path), library);
   if (existsSync(from)) Deno.copyFileSync(from, join(folder, library));
   if (entry.isOldBuild) makeOld(folder, name);

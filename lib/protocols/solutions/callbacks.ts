@@ -16,6 +16,14 @@ import type { AnyNode, SendBody } from "../../core/node/node.ts";
  * - `stats` replies with the node's statistics.
  */
 export function callbacks(node: AnyNode): void {
+  callbacksWith(node, (dest, body) => node.rpc(dest, body, ignoreResult));
+}
+
+/** Registers the same handlers, with a function that sends the RPCs. */
+export function callbacksWith(
+  node: AnyNode,
+  fire: (dest: string, body: SendBody) => void,
+): void {
   node.on("echo", ({ body: { echo } }) => ({ echo }));
   node.on("pending_count", () => ({ count: node.pendingCount }));
   node.on("send_fire_forget", ({ body: { target, payload } }) => {
@@ -25,7 +33,7 @@ export function callbacks(node: AnyNode): void {
       );
     }
     assertValidPayload(payload);
-    node.rpc(target, payload, ignoreResult);
+    fire(target, payload);
     return { pending: node.pendingCount };
   });
   node.on("stats", () => node.stats());

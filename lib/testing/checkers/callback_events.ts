@@ -1,13 +1,20 @@
 /**
  * The events inside a node that show what became of its callbacks. Messages can't
- * show them, so Gyre has them only for programs that it can watch.
+ * show them, so Gyre has them only for programs that it can watch, or that log them.
  */
 import type { SourceLine } from "./facts.ts";
 
-/** The node has passed a callback to `async_rpc`, for the RPC of an operation. */
+/**
+ * The node has passed a callback to `async_rpc`, for the RPC of an operation. The
+ * events include all calls before that time.
+ */
 export interface Registration {
   kind: "rpc";
   operation: number;
+  /** Identifies the callback's code, which several RPCs may share. */
+  callback: number;
+  /** The time on the node's monotonic clock. */
+  atMs: number;
   /** The lowest `msg_id` in the node's table `callback_times` before that, if there is one. */
   oldestId: number | null;
 }
@@ -16,17 +23,32 @@ export interface Registration {
  * An argument of a callback. `null` is Python's `None`. The fields are those of a
  * message's body, so any other value has none.
  */
-export type Argument = { type?: string | null; echo?: number | null } | null;
+export type Argument = {
+  type?: string | null;
+  echo?: number | null;
+  code?: number | null;
+  inReplyTo?: number | null;
+} | null;
 
-/** The node has called the callback of an operation's RPC. */
+/** The body of a callback has started. */
 export interface Call {
   kind: "call";
-  operation: number;
-  /** The time since the registration, on the node's monotonic clock. */
-  ageMs: number;
+  callback: Registration["callback"];
+  atMs: Registration["atMs"];
   arguments: readonly Argument[];
   /** The caller, unless only a library was on the stack. */
   place: SourceLine | null;
+  /** Whether the code has no other use than as the callback of the test's RPCs. */
+  isExclusive: boolean;
+}
+
+/** A callback has logged its line, which names its RPC. */
+export interface LoggedCall {
+  kind: "logged-call";
+  node: string;
+  msgId: number;
+  /** The line's arrival on the clock of the history. The call may be much older. */
+  atMs: number;
 }
 
 /** `reap_expired_callbacks` has called some callbacks, and returned an integer. */
@@ -56,6 +78,7 @@ export interface Definition {
 export type CallbackEvent =
   | Registration
   | Call
+  | LoggedCall
   | Scan
   | CaughtError
   | Definition;

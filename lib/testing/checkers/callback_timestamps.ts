@@ -1,38 +1,41 @@
 /** Checks that a node of the callback exercise removes each timestamp with its callback. */
 import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
-import {
-  callProblem,
-  describeRemoval,
-  type WatchedRpc,
-} from "./callback_calls.ts";
+import { callProblem } from "./callback_calls.ts";
 import {
   type CallbackCount,
   formatAge,
   MAX_LIFETIME_MS,
 } from "./callback_counts.ts";
+import type { CallGroup } from "./callback_groups.ts";
 import type { Problem } from "./finding.ts";
 
 /**
  * Finds a timestamp that has outlived its callback. A node may keep the timestamp of
  * an answered RPC until its deadline.
  *
+ * Promise: A node removes old entries from `callback_times`. Source: docs/solutions/callback-exercise.md#whether-callbacks-are-called
+ *
  * @param counts All counts of the node, in order. They must be correct.
  * @param graceMs The extra time that the node gets.
  */
 export function findKeptTimestamp(
-  rpcs: readonly WatchedRpc[],
+  groups: readonly CallGroup[],
   counts: readonly CallbackCount[],
   graceMs: number,
 ): Problem | undefined {
+  const rpcs = groups.flatMap(({ rpcs, calls }) => {
+    const call = rpcs.length === 1 ? calls[0] : undefined;
+    return rpcs.map((rpc) => ({ ...rpc, call }));
+  }).sort((a, b) => a.atMs - b.atMs);
   for (const rpc of rpcs) {
     const sightings = rpcs.filter(({ oldestId }) => oldestId === rpc.msgId);
-    const [call] = rpc.calls;
-    if (!isNonEmpty(sightings) || call === undefined) continue;
+    if (!isNonEmpty(sightings)) continue;
     // The time counts from the first sighting, because the table may have other keys than `msg_id`s.
     const firstSeenMs = sightings[0].trigger.completedAt;
     const lastSeenMs = lastItem(sightings).trigger.invokedAt;
-    // Only the call proves that the callback itself is gone.
-    const calledMs = rpc.trigger.completedAt + call.ageMs;
+    // An entry may stay for as long as its callback does.
+    const callAgeMs = rpc.call ? rpc.call.atMs - rpc.atMs : 0;
+    const calledMs = rpc.trigger.completedAt + callAgeMs;
     const deadlineMs = Math.max(firstSeenMs + MAX_LIFETIME_MS, calledMs) +
       graceMs;
     // A node may reap only when it gets input.
@@ -41,9 +44,10 @@ export function findKeptTimestamp(
     );
     if (!hadChance) continue;
     const age = formatAge(lastSeenMs - rpc.trigger.invokedAt);
-    const fact = `its entry in 'callback_times' was still there after ${age}`;
-    const text = `${describeRemoval(rpc)}, but ${fact}`;
-    return callProblem(rpc, "keeps-timestamps", text);
+    const { node } = rpc.trigger;
+    const text =
+      `${node} had sent the RPC with the 'msg_id' ${rpc.msgId}, and its entry in 'callback_times' was still there after ${age}`;
+    return callProblem(node, rpc, "keeps-timestamps", text);
   }
   return undefined;
 }

@@ -7,14 +7,7 @@
 import { ErrorCode } from "../../util/errors.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
-import {
-  findLateCall,
-  findMissingCall,
-  findWrongCall,
-  joinEvents,
-  listDueRpcs,
-  wasAnsweredInTime,
-} from "./callback_calls.ts";
+import { checkCalls, type CountedNode } from "./callback_evidence.ts";
 import {
   type CallbackCount,
   classifyRpcs,
@@ -28,14 +21,7 @@ import {
 import type { CallbackEvent } from "./callback_events.ts";
 import { withMethods } from "./callback_methods.ts";
 import { findWrongCount } from "./callback_mistakes.ts";
-import { findKeptTimestamp } from "./callback_timestamps.ts";
-import {
-  type Problem,
-  problem,
-  toFailures,
-  toFindings,
-  undecided,
-} from "./finding.ts";
+import { type Problem, problem, toFindings, undecided } from "./finding.ts";
 import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
 
 /**
@@ -78,10 +64,9 @@ function wasAnsweredRepeatedly(rpc: Rpc): boolean {
 }
 
 /** The record of one node. */
-interface NodeRecord {
+interface NodeRecord extends CountedNode {
   entries: readonly HistoryEntry[];
   fires: readonly HistoryEntry[];
-  rpcs: readonly Rpc[];
   counts: CallbackCount[];
 }
 
@@ -109,7 +94,7 @@ export function checkCallbacks(
   }).map((mistake) => withMethods(mistake, events));
   const insideNodes = problems.length > 0
     ? []
-    : nodes.flatMap((node) => checkInsideNode(node, events, graceMs));
+    : nodes.flatMap((node) => checkCalls(node, events, graceMs));
   return [
     ...toFindings("callbacks", problems, `${seenRpcs.size} RPCs`),
     ...insideNodes,
@@ -122,35 +107,13 @@ function splitByNode(
   seenRpcs: RpcsByEcho,
   graceMs: number,
 ): NodeRecord[] {
-  return [...groupBy(history, ({ node }) => node).values()].map((entries) => {
+  return [...groupBy(history, ({ node }) => node)].map(([node, entries]) => {
     const fires = entries.filter(({ f }) => f === "fire");
     const rpcs = matchRpcs(fires, seenRpcs);
     const counts = entries.filter(({ status }) => status === "ok")
       .map((entry) => classifyRpcs(entry, rpcs, graceMs));
-    return { entries, fires, rpcs, counts };
+    return { node, entries, fires, rpcs, counts };
   });
-}
-
-/**
- * Checks the calls and the timestamps of a node whose counts are right. The calls
- * pass only if Gyre has seen all of them, after replies and after timeouts.
- */
-function checkInsideNode(
-  { rpcs, counts }: NodeRecord,
-  events: readonly CallbackEvent[],
-  graceMs: number,
-): Finding[] {
-  const watched = joinEvents(rpcs, events);
-  const mistake = findWrongCall(watched) ??
-    findMissingCall(listDueRpcs(watched, counts, graceMs)) ??
-    findLateCall(watched, counts, graceMs) ??
-    findKeptTimestamp(watched, counts, graceMs);
-  if (mistake) return toFailures("calls", [withMethods(mistake, events)]);
-  const called = watched.filter(({ calls }) => calls.length > 0);
-  const isProven = called.length === rpcs.length &&
-    called.some(wasAnsweredInTime) &&
-    called.some(({ repliedAt }) => repliedAt.length === 0);
-  return isProven ? toFindings("calls", [], `${called.length} callbacks`) : [];
 }
 
 /**
@@ -206,6 +169,11 @@ function hasFailed({ f, unanswered, code }: HistoryEntry): boolean {
   return code !== undefined && !isAtLimit;
 }
 
+/**
+ * Finds a request without a proper reply.
+ *
+ * Promise: A node answers each request. Source: docs/solutions/callback-exercise.md#the-callback-exercise
+ */
 function findFailedRequest(
   entries: readonly HistoryEntry[],
 ): Problem | undefined {
@@ -219,7 +187,11 @@ function findFailedRequest(
   return problem(unanswered ? "no-progress" : "unavailable", [failed], text);
 }
 
-/** Finds an RPC that was never sent, or whose `msg_id` is missing or reused. */
+/**
+ * Finds an RPC that was never sent, or whose `msg_id` is missing or reused.
+ *
+ * Promise: Each RPC reaches its target with a new `msg_id`. Source: docs/solutions/callback-exercise.md#the-callback-exercise
+ */
 function findWrongRpc(
   fires: readonly HistoryEntry[],
   seenRpcs: RpcsByEcho,

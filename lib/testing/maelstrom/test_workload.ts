@@ -127,6 +127,11 @@ export interface Unchecked {
   minor: readonly string[];
 }
 
+/** A wait in ms, or a request to a node. `create` gets the index of its operation. */
+export type EvidenceStep =
+  | number
+  | { node: string; create(index: number): Operation };
+
 /**
  * The workload of a single test run. Unlike a plain `Workload`, it may be
  * stateful.
@@ -194,6 +199,11 @@ export interface TestWorkload extends Workload {
    * done. The client pauses briefly before sending it.
    */
   nextFinal?(client: string): Operation | undefined;
+  /**
+   * Yields the steps that follow the final requests, for as long as a check lacks
+   * evidence. The history grows between the steps.
+   */
+  seekEvidence?(history: readonly HistoryEntry[]): Iterable<EvidenceStep>;
   /**
    * Copies an operation so that it can be sent again. Values that must be
    * unique are replaced, because a node may ignore a value that it already has.

@@ -232,6 +232,19 @@ export class Load {
     );
   }
 
+  /** Sends the workload's requests for missing evidence, and waits for the replies. */
+  async seekEvidence(): Promise<void> {
+    const { time, workload } = this.#context;
+    for (const step of workload.seekEvidence?.(this.history) ?? []) {
+      if (typeof step === "number") {
+        await this.#sleepUntil(time.nowUs() + step * 1000);
+      } else {
+        const worker = this.#findIdleWorker(step.node);
+        await this.#sendFinal(worker, step.create(this.#nextIndex));
+      }
+    }
+  }
+
   /**
    * Sends one worker's final requests.
    *

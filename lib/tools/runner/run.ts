@@ -166,6 +166,10 @@ export class TestRun {
       machine,
       network: this.#network,
       probeOf: () => callbacks?.probe,
+      onLog(node, line, isDump) {
+        callbacks?.onLog(node, line);
+        output.onLog?.(node, line, isDump);
+      },
       failed: (text) => this.cancel(text),
       unsupported: (text) => {
         this.#isUnsupported = true;
@@ -471,7 +475,9 @@ export class TestRun {
     const ms = isHopeless ? 0 : recoveryMs;
     this.#recoveredUs = this.#time.nowUs() + ms * 1000;
     await this.#waitOrStopEarly(this.#time.sleep(ms));
-    if (!this.#stoppedEarly) await this.#load.finish();
+    if (this.#stoppedEarly) return;
+    await this.#load.finish();
+    await this.#load.seekEvidence();
   }
 
   /**

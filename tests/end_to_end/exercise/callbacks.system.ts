@@ -41,6 +41,21 @@ const onRpc = (
   code: string,
 ): Change => [SIGNATURE, `${SIGNATURE}\n        ${code}`];
 
+/** Makes a function of the module the callback of all RPCs. */
+const sharing = (
+  code: string,
+): Change[] => [defining(code), [CALLBACK, "done"]];
+const DONE = "def done(reply): pass";
+/** Runs a coroutine as the callback, in the way that `call` says. */
+const withCoroutine = (call: string): Change[] => [
+  ...sharing(
+    "import asyncio\nasync def done(reply): await asyncio.sleep(0)\n" +
+      `def call(callback, reply): ${call}`,
+  ),
+  ["callback(body)", "asyncio.run(callback(body))"],
+  [ON_TIMEOUT, "call(callback, TimeoutError())"],
+];
+
 const MISTAKES: Record<string, [verdict: RegExp, ...Change[]]> = {
   "an expired callback is never called": [
     /^Invalid: .* never called it[^]*reap_expired_callbacks\(self\): +← Should call[^]*Fix: when the reaper/,
@@ -51,8 +66,22 @@ const MISTAKES: Record<string, [verdict: RegExp, ...Change[]]> = {
     ["callback(body)", "pass"],
   ],
   "a callback is called twice": [
-    /^Invalid: .* twice[^]*> 50 \|.*← Called the callback/,
+    /^Invalid: n1 called the callbacks of \d+ RPCs \d+ times[^]*> 50 \|.*← Called the callback/,
     ["in expired:", "in expired * 2:"],
+  ],
+  "a shared callback gets a reply twice": [
+    /^Invalid: .* with the 'msg_id' \d+ twice/,
+    ...sharing(DONE),
+    ["callback(body)", "callback(body); callback(body)"],
+  ],
+  "a hidden error keeps a callback's body from starting": [
+    /^Invalid: .* never called it/,
+    [ON_TIMEOUT, "with suppress(TypeError): callback()"],
+    defining("from contextlib import suppress"),
+  ],
+  "nobody awaits a coroutine": [
+    /^Invalid: .* never called it/,
+    ...withCoroutine("callback(reply)"),
   ],
   "a callback gets None instead of its reply": [
     /^Invalid: .* without the reply/,
@@ -114,14 +143,23 @@ const WATCHED: Record<string, Change[]> = {
     ),
     onRpc("callback = copy.deepcopy([copy.copy(callback)])[0]"),
   ],
-  "a coroutine": [
+  "a coroutine that goes on after an await": withCoroutine(
+    "asyncio.run(callback(reply))",
+  ),
+  "a timeout that calls the original function": [
+    ...sharing(DONE),
+    onRpc("assert callback is done and type(callback) is type(done)"),
+    [ON_TIMEOUT, "done(None)"],
+  ],
+  "a pool that calls a partial, which is bound to an earlier reply": [
     defining(
-      "import asyncio, inspect\nasync def done(reply): pass\n" +
-        "def call(callback, reply):\n    assert inspect.iscoroutinefunction(callback)\n    asyncio.run(callback(reply))",
+      "from concurrent.futures import ThreadPoolExecutor\nfrom functools import partial\n" +
+        "pool, last = ThreadPoolExecutor(1), None\n" +
+        "def done(request, *result, previous):\n    global last\n    last = result[0]",
     ),
-    [CALLBACK, "done"],
-    ["callback(body)", "call(callback, body)"],
-    [ON_TIMEOUT, "call(callback, TimeoutError())"],
+    [CALLBACK, "partial(done, message, previous=last)"],
+    ["callback(body)", "pool.submit(callback, body)"],
+    [ON_TIMEOUT, "pool.submit(callback, None)"],
   ],
   "a subclass, a method as the callback, and no stderr": [
     defining(
@@ -154,10 +192,48 @@ const UNWATCHED: Record<string, Change[]> = {
     defining("class Call:\n    def __call__(self, reply): pass"),
     [CALLBACK, "Call()"],
   ],
-  "a pickled callback": [
-    defining("import pickle\ndef done(reply): pass"),
-    [CALLBACK, "done"],
-    onRpc("callback = pickle.loads(pickle.dumps(callback))"),
+};
+
+/** Correct solutions whose calls Gyre may miss, or may take for too many. They must pass. */
+const MISLEADING: Record<string, Change[]> = {
+  "a logger that calls itself as the callback, and is used elsewhere": [
+    ...sharing("def done(item, again=True): again and done(item, False)"),
+    ["    body = message", "    done(message)\n    body = message"],
+  ],
+  "a decorator that the callback shares with the reply's handler": [
+    ...sharing(
+      "import functools\ndef logged(function):\n" +
+        "    return functools.wraps(function)(lambda *args: function(*args))\n" +
+        `@logged\n${DONE}\nNode.handle_reply = logged(Node.handle_reply)`,
+    ),
+  ],
+  "a profiler of its own around each scan": [
+    defining("import cProfile\nassert sys.getprofile() is None"),
+    [
+      "reaped = self.reap_expired_callbacks()",
+      "reaped = cProfile.Profile().runcall(self.reap_expired_callbacks)",
+    ],
+  ],
+  "a worker that is older than the class": [
+    [
+      "class Node:",
+      "import queue\njobs = queue.Queue()\ndef work():\n    while True: jobs.get()(None)\n" +
+      "threading.Thread(target=work, daemon=True).start()\nclass Node:",
+    ],
+    [ON_TIMEOUT, "jobs.put(callback)"],
+  ],
+  "a signal handler as the reaper": [
+    [
+      WITHOUT_THREAD[0]![0],
+      "import signal\nsignal.signal(signal.SIGALRM, lambda *_: node.reap_expired_callbacks())\n" +
+      "signal.setitimer(signal.ITIMER_REAL, 0.1, 0.1)",
+    ],
+    ["threading.Lock()", "threading.RLock()"],
+  ],
+  "a future whose timeout is an exception": [
+    defining("from concurrent.futures import Future"),
+    [CALLBACK, "Future().set_result"],
+    [ON_TIMEOUT, "callback.__self__.set_exception(TimeoutError())"],
   ],
 };
 
@@ -217,7 +293,7 @@ for (const minor of byForm([9], MINORS)) {
   for (const [name, changes] of Object.entries(WATCHED)) {
     test(`Gyre sees the calls with ${name}`, async () => {
       const text = await gyre(TEST, changes);
-      match(text, /^Valid: .*each callback was called once/);
+      match(text, /^Valid: .*the callbacks were called once for each RPC/);
       doesNotMatch(text, /Not checked: .*callback is called/);
     });
   }
@@ -230,6 +306,20 @@ for (const minor of byForm([9], MINORS)) {
       ));
   }
 
+  for (const [name, changes] of Object.entries(MISLEADING)) {
+    test(`a solution passes with ${name}`, async () =>
+      match(
+        await gyre(`${TEST} --strict --time-limit 3`, changes),
+        /^Valid: /,
+      ));
+  }
+
+  test("a seed with few requests notices a missing call", async () =>
+    match(
+      await gyre("sim --seed 1 --shrink-seconds 0", [NEVER_CALLS]),
+      /^Seed 1 fails: .* never called it/,
+    ));
+
   test("Gyre sees the calls in real time, too", async () => {
     const [wrong, right] = await Promise.all(
       [[NEVER_CALLS], []].map((changes) =>
@@ -237,7 +327,7 @@ for (const minor of byForm([9], MINORS)) {
       ),
     );
     match(wrong!, /never called it/);
-    match(right!, /^Valid: .*each callback was called once/);
+    match(right!, /^Valid: .*the callbacks were called once for each RPC/);
   });
 
   test("a search doesn't fail the correct solution", async () =>

@@ -26,9 +26,10 @@ const VERDICTS = {
 const test = (...program: string[]) =>
   gyreTest(["-w", "callbacks", "--seed", "1", "--bin", ...program]);
 
-Deno.test("callbacks: Gyre's node passes", async () => {
-  const { code, stdout } = await test(Deno.execPath(), "--", "run", MAIN);
+Deno.test("callbacks: Gyre's node passes, and logs its calls", async () => {
+  const { code, stdout } = await test(MAIN);
   assertEquals(code, 0, stdout);
+  assertStringIncludes(stdout, "the callbacks were called once for each RPC");
 });
 
 Deno.test("callbacks: a correct solution in Python passes, and the verdict names each mistake", async () => {

@@ -63,7 +63,26 @@ Deno.test("callbacks: a reaper that goes on with a long threshold is only late",
 Deno.test("callbacks: a pass names what no count can show", async () =>
   match(
     await textOf(solution(2000)),
-    /^Valid: .*\nNot checked: whether each callback is called exactly once .*async_rpc.*--verbose lists \d+ more/,
+    /^Valid: .*\nNot checked: whether each callback is called exactly once .*let it log "gyre-callback\(ID\)".*--verbose lists \d+ more/,
+  ));
+
+/** A solution whose callbacks log their calls on replies, but are never called after a timeout. */
+const loggingReplies: FakeProgram = (node) => {
+  const { call } = node;
+  node.call = async (dest, body) => {
+    let isExpired = false;
+    node.sleep(2000).then(() => isExpired = true);
+    const reply = await call(dest, body);
+    if (!isExpired) node.options.onLog?.(`gyre-callback(${body["msg_id"]})`);
+    return reply;
+  };
+  return solution(2000)(node);
+};
+
+Deno.test("callbacks: further RPCs expose a missing call, if a run has too few", async () =>
+  match(
+    (await testProgram("-w callbacks --time-limit 0.001", loggingReplies)).text,
+    /^Invalid: .*never called it: its log has no "gyre-callback\(1\)"/,
   ));
 
 Deno.test("callbacks: the verdict shows an RPC that stayed, and its age", async () =>

@@ -18,6 +18,8 @@ interface Sent {
   isRefused?: boolean;
   isUnwatched?: boolean;
   oldestId?: number;
+  /** RPCs with the same number share their callback. */
+  callback?: number;
   /** The age and the arguments of each call. The nth call comes from line n. */
   calls: [ageMs: number, ...Argument[]][];
 }
@@ -26,8 +28,16 @@ interface Setting {
   countsMs?: number[];
   graceMs?: number;
   events?: CallbackEvent[];
+  /** Whether the callbacks may be called for other reasons, too. */
+  hasOtherUses?: boolean;
+  /** Whether the calls are lines of the log. */
+  isLogged?: boolean;
+  /** The time of a last RPC, which is answered at once. It shows that no call is under way. */
+  witnessMs?: number | null;
 }
 
+/** The node's clock is this far ahead of the history's. */
+const NODE_CLOCK_MS = 50_000;
 const ERROR = { type: "error" };
 const UNKNOWN = {};
 const ok = (echo: number) => ({ type: "echo_ok", echo });
@@ -38,9 +48,17 @@ const ANSWERED: Sent = { replyMs: 700, calls: [[700, ok(0)]] };
 
 /** Checks a node whose counts are right. It removes a callback with its reply, or after 2.4 s. */
 function check(
-  rpcs: Sent[],
-  { countsMs = [4000, 8000], graceMs = 0, events: more = [] }: Setting = {},
+  sent: Sent[],
+  setting: Setting = {},
 ): Finding[] {
+  const { countsMs = [4000, 8000], graceMs = 0, events: more = [] } = setting;
+  const { witnessMs = countsMs.at(-1)!, hasOtherUses, isLogged } = setting;
+  const rpcs: Sent[] = witnessMs === null ? sent : [...sent, {
+    atMs: witnessMs,
+    replyMs: 0,
+    calls: [[0, UNKNOWN]],
+    callback: sent.at(-1)?.callback ?? sent.length,
+  }];
   const pendingAt = (ms: number) =>
     rpcs.filter(({ atMs = 0, replyMs = Infinity }) =>
       atMs <= ms && ms < atMs + Math.min(replyMs, 2400)
@@ -62,14 +80,26 @@ function check(
     const repliedAt = replyMs === undefined ? [] : [atMs + replyMs];
     seen.set(operation, { msgId: 100 + operation, repliedAt, isRefused });
     if (rpc.isUnwatched) continue;
-    events.push({ kind: "rpc", operation, oldestId });
+    const { callback = operation } = rpc;
+    if (isLogged) {
+      events.push(...rpc.calls.map(([ageMs]) => ({
+        kind: "logged-call" as const,
+        node: "n0",
+        msgId: 100 + operation,
+        atMs: atMs + ageMs,
+      })));
+      continue;
+    }
+    const startMs = NODE_CLOCK_MS + atMs;
+    events.push({ kind: "rpc", operation, callback, atMs: startMs, oldestId });
     for (const [i, [ageMs, ...given]] of rpc.calls.entries()) {
       events.push({
         kind: "call",
-        operation,
-        ageMs,
+        callback,
+        atMs: startMs + ageMs,
         arguments: given,
         place: lineOf(i + 1),
+        isExclusive: !hasOtherUses,
       });
     }
   }
@@ -100,18 +130,23 @@ function outcomeOf(
   return check(rpcs, setting).find(({ check }) => check === name)?.outcome;
 }
 
-Deno.test("calls: a pass needs a reply, a timeout, and a call of every callback", () => {
-  assertEquals(outcomeOf("calls", [ANSWERED, EXPIRED]), "pass");
-  const unproven = [
-    [ANSWERED],
-    [EXPIRED],
-    [ANSWERED, EXPIRED, { isUnwatched: true, calls: [] }],
-    [ANSWERED, EXPIRED, { atMs: 5000, calls: [] }],
-  ];
-  for (const rpcs of unproven) {
-    assertEquals(outcomeOf("calls", rpcs), undefined);
-  }
+/** Returns the check that says how far the calls are proven, or their mistake. */
+function verdict(rpcs: Sent[], setting?: Setting): string | undefined {
+  const [finding] = check(rpcs, setting);
+  return finding?.mistake ?? finding?.check;
+}
+
+Deno.test("calls: a pass needs a call of every callback", () => {
+  assertEquals(verdict([ANSWERED, EXPIRED]), "calls");
+  assertEquals(
+    verdict([ANSWERED, { isUnwatched: true, calls: [] }]),
+    "unseen-calls",
+  );
+  assertEquals(verdict([ANSWERED, { atMs: 5000, calls: [] }]), "awaited-calls");
 });
+
+Deno.test("calls: a missing call counts only if the watch still worked when it was due", () =>
+  assertEquals(verdict([{ calls: [] }], { witnessMs: null }), "awaited-calls"));
 
 Deno.test("calls: a missing call names its RPC, and the method that should have made it", () => {
   const events: CallbackEvent[] = [
@@ -267,6 +302,115 @@ Deno.test("calls: a caught error explains what a scan has left undone, but no ot
   assertEquals(mistake(EXPIRED, { events }), undefined);
 });
 
+function sharing(...rpcs: Sent[]): Sent[] {
+  return rpcs.map((rpc) => ({ ...rpc, callback: 0 }));
+}
+const UNCALLED: Sent = { calls: [] };
+const TWICE: Sent = { calls: [[2400, null], [2500, null]] };
+const OPAQUE: Sent = { replyMs: 700, calls: [[700, UNKNOWN]] };
+
+Deno.test("shared callback: the totals must agree", () => {
+  const textOf = (...rpcs: Sent[]) => failure(sharing(...rpcs))?.text;
+  assertEquals(verdict(sharing(ANSWERED, OPAQUE, EXPIRED, EXPIRED)), "calls");
+  assertEquals(
+    textOf(ANSWERED, EXPIRED, UNCALLED),
+    "n0 called the callbacks of 4 RPCs only 3 times",
+  );
+  assertEquals(
+    textOf(ANSWERED, EXPIRED, TWICE),
+    "n0 called the callbacks of 4 RPCs 5 times",
+  );
+});
+
+Deno.test("shared callback: an RPC is named only if the replies rule out the others", () => {
+  const keysOf = (...rpcs: Sent[]) =>
+    // The last RPC keeps the witness apart.
+    failure([...sharing(...rpcs), EXPIRED])?.keys;
+  const refusal = { type: "error", code: 10, inReplyTo: 101 };
+  const refused: Sent = { replyMs: 5, isRefused: true, calls: [[5, refusal]] };
+  assertEquals(keysOf(ANSWERED, refused, UNCALLED), [102]);
+  assertEquals(keysOf(ANSWERED, EXPIRED, { replyMs: 5, calls: [] }), [102]);
+  assertEquals(keysOf(ANSWERED, OPAQUE, UNCALLED), []);
+  assertEquals(keysOf(EXPIRED, UNCALLED), []);
+  assertEquals(keysOf(ANSWERED, TWICE), []);
+  const repeated: Sent = { replyMs: 5, calls: [[5, ok(0)], [9, ok(0)]] };
+  assertEquals(keysOf(repeated, EXPIRED), [100]);
+});
+
+Deno.test("shared callback: each call needs an RPC that explains its time and its argument", () => {
+  const verdictWith = (rpc: Sent) => verdict(sharing(OPAQUE, rpc, EXPIRED));
+  assertEquals(verdictWith({ calls: [[1900, UNKNOWN]] }), "called-early");
+  assertEquals(
+    verdict(sharing(EXPIRED, { calls: [[5100, null]] })),
+    "called-late",
+  );
+  assertEquals(
+    verdictWith({ replyMs: 5, calls: [[5, null]] }),
+    "wrong-argument",
+  );
+  assertEquals(verdictWith({ calls: [[2400, ok(77)]] }), "wrong-argument");
+});
+
+Deno.test("calls: a function with other uses can have too few calls, but not too many", () => {
+  const setting = { hasOtherUses: true };
+  const verdictWith = (rpc: Sent) => verdict(sharing(EXPIRED, rpc), setting);
+  assertEquals(verdictWith(EXPIRED), "calls");
+  assertEquals(verdictWith(TWICE), "unseen-calls");
+  assertEquals(verdictWith({ calls: [[100, null]] }), "unseen-calls");
+  assertEquals(verdictWith({ calls: [[5100, null]] }), "unseen-calls");
+  assertEquals(verdictWith(UNCALLED), "uncalled-on-late-reply");
+  assertEquals(
+    verdict([TWICE, { ...UNCALLED, isUnwatched: true }]),
+    "unseen-calls",
+  );
+});
+
+const LOGGED = { isLogged: true };
+const times = (count: number, rpc: Sent): Sent[] => Array(count).fill(rpc);
+
+Deno.test("logged calls: a line may come late, but not early or twice", () => {
+  const verdictWith = (rpc: Sent) => verdict([OPAQUE, rpc], LOGGED);
+  assertEquals(verdictWith({ calls: [[7000]] }), "calls");
+  assertEquals(verdictWith({ calls: [[1900]] }), "called-early");
+  assertEquals(verdictWith(TWICE), "called-twice");
+});
+
+Deno.test("logged calls: a run fails if three RPCs of one outcome, and only those, lack their lines", () => {
+  const silent: Sent = { replyMs: 5, calls: [] };
+  assertEquals(
+    failure([OPAQUE, ...times(3, UNCALLED)], LOGGED)?.text,
+    `n0 removed the callback of the RPC with the 'msg_id' 101, but never called it: its log has no "gyre-callback(101)"`,
+  );
+  assertEquals(
+    verdict([EXPIRED, ...times(3, silent)], LOGGED),
+    "uncalled-on-reply",
+  );
+  for (
+    const rpcs of [
+      times(2, UNCALLED),
+      [...times(3, UNCALLED), EXPIRED],
+      [...times(3, UNCALLED), silent],
+      [UNCALLED, TWICE],
+    ]
+  ) {
+    const [{ check: name, keys } = {}] = check(rpcs, LOGGED);
+    assertEquals([name, keys], ["unlogged-calls", [100]]);
+  }
+});
+
+Deno.test("logged calls: no line is missed before the line of a later RPC has come", () => {
+  const setting = { ...LOGGED, witnessMs: null };
+  const [finding] = check([OPAQUE, ...times(3, UNCALLED)], setting);
+  assertEquals([finding?.check, finding?.keys], ["unlogged-calls", undefined]);
+});
+
+Deno.test("logged calls: a line counts only for the node that logged it", () => {
+  const events: CallbackEvent[] = [
+    { kind: "logged-call", node: "n1", msgId: 100, atMs: 2400 },
+  ];
+  assertEquals(verdict([EXPIRED], { ...LOGGED, events }), "calls");
+});
+
 Deno.test("timestamps: an entry may stay for as long as its callback does", () => {
   const sightings = [100, 4000].map((atMs) => ({
     ...EXPIRED,
@@ -291,7 +435,7 @@ Deno.test("timestamps: an entry fails if it is still there after a count that fo
     failure([EXPIRED, ...later], { countsMs: [3400, 9000], graceMs });
   assertEquals(
     found([seenAt(100, 100), seenAt(4000, 100)])?.text,
-    "n0 removed the callback of the RPC with the 'msg_id' 100, but its entry in 'callback_times' was still there after 4.0 s",
+    "n0 had sent the RPC with the 'msg_id' 100, and its entry in 'callback_times' was still there after 4.0 s",
   );
   assertEquals(found([seenAt(100, 100), seenAt(4000, 100)], 500), undefined);
   // No input came between the deadline and the last sighting.

@@ -70,6 +70,8 @@ export class CallbackTarget implements SimulatedPeer {
   readonly #rpcCountByNode = new Map<string, number>();
   /** The aimed replies whose deadline has passed. Each function sends one. */
   readonly #overdueReplies = new Set<() => void>();
+  /** The schedules that the test has chosen, by the `echo` field of their RPC. */
+  readonly #plans = new Map<unknown, ReplySchedule>();
   readonly #aimsAtReaper: boolean;
   #firstRpcAtMs: number | undefined;
 
@@ -87,6 +89,11 @@ export class CallbackTarget implements SimulatedPeer {
     this.id = `n${nodeNumber}`;
     this.#random = new Random(seed, "target");
     this.#aimsAtReaper = aimsAtReaper;
+  }
+
+  /** Makes the target answer a future RPC at once, or never. */
+  plan(echo: number, { isAnswered }: { isAnswered: boolean }): void {
+    this.#plans.set(echo, isAnswered ? IMMEDIATE_REPLY : NO_REPLY);
   }
 
   /**
@@ -107,7 +114,8 @@ export class CallbackTarget implements SimulatedPeer {
     this.rpcs.set(echo, rpc);
     const nowMs = scheduler.nowUs() / 1000;
     this.#firstRpcAtMs ??= nowMs;
-    const schedule = this.#chooseSchedule(rpcIndex, nowMs - this.#firstRpcAtMs);
+    const schedule = this.#plans.get(echo) ??
+      this.#chooseSchedule(rpcIndex, nowMs - this.#firstRpcAtMs);
     if (msgId === undefined) return; // the sender expects no reply
 
     const reply = isRefused ? REFUSAL : { type: "echo_ok", echo };

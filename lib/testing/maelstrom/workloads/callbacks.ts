@@ -4,6 +4,7 @@
  * send an RPC, and "pending" asks for its number of pending callbacks.
  */
 import type { SendBody } from "../../../core/node/node.ts";
+import { formatCallLine } from "../../../util/call_line.ts";
 import { plural } from "../../../util/plural.ts";
 import { MAX_LIFETIME_MS } from "../../checkers/callback_counts.ts";
 import type { CallbackEvent } from "../../checkers/callback_events.ts";
@@ -25,6 +26,7 @@ import {
   type WorkloadOptions,
 } from "../test_workload.ts";
 import type { Workload } from "../workload.ts";
+import { seekCalls } from "./callback_rounds.ts";
 import { callbackSamples } from "./callback_samples.ts";
 import { CallbackTarget } from "./callback_target.ts";
 
@@ -37,22 +39,16 @@ const TEST_FIRE_SHARE = 0.5;
 /** The share of a simulation's RPCs whose type the target has a handler for. */
 const SUPPORTED_RPC_SHARE = 0.8;
 /**
- * The extra wait, beyond a callback's maximum lifetime, before the final
- * `pending_count` request.
+ * The extra wait beyond a deadline, such as a callback's maximum lifetime, before a
+ * final request.
  */
 const RECOVERY_MARGIN_MS = 10;
 
-/** The requirements that only the events inside a node can verify, with their checks. */
-const INNER_REQUIREMENTS: readonly { check: CheckName; text: string }[] = [
-  {
-    check: "calls",
-    text:
-      "whether each callback is called exactly once (Gyre sees that only for a function passed to Python's async_rpc(self, dest, body, callback))",
-  },
-  {
-    check: "reported-number",
-    text: "whether the node counts the callbacks that it reaps",
-  },
+/** The checks that say that a node's calls are not proven. */
+const UNPROVEN_CALLS: readonly CheckName[] = [
+  "unlogged-calls",
+  "awaited-calls",
+  "unseen-calls",
 ];
 /** The details that the exercise leaves open. */
 const OPEN_DETAILS = [
@@ -122,6 +118,8 @@ export const callbacksWorkload: Workload = {
 /**
  * Whether a reported count is wrong. A final count must be 0, and any other a
  * non-negative integer.
+ *
+ * Promise: No callback stays pending for good. Source: the exercise, "Removes expired callbacks"
  */
 function hasWrongCount(
   { f, status, final, result }: HistoryEntry,
@@ -175,6 +173,18 @@ export function callbacksTest(options: WorkloadOptions): TestWorkload {
   // A scan may count a callback that an aimed reply takes from it at the last moment.
   const checkNumber = (events: readonly CallbackEvent[]) =>
     aimsAtReaper ? [] : checkReportedNumber(events);
+  const withTolerance = (ms: number) =>
+    ms + RECOVERY_MARGIN_MS + (pauseToleranceMs?.() ?? 0);
+
+  function check(history: readonly HistoryEntry[]): Finding[] {
+    const events = callbackEvents();
+    const graceMs = pauseToleranceMs?.();
+    return [
+      ...checkCallbacks(history, target.rpcs, nodeIds, graceMs, events),
+      ...checkNumber(events).filter(({ outcome }) => outcome === "pass"),
+    ];
+  }
+
   return {
     ...callbacksWorkload,
     generate(random, index) {
@@ -185,6 +195,7 @@ export function callbacksTest(options: WorkloadOptions): TestWorkload {
       }
       return { f: "pending" }; // `checkCallbacks` needs no key
     },
+    /** Promise: Each reply has the number of pending callbacks. Source: the exercise, "returns the number of currently pending callbacks" */
     replies: {
       send_fire_forget: { pending: "integer" },
       pending_count: { count: "integer" },
@@ -197,25 +208,18 @@ export function callbacksTest(options: WorkloadOptions): TestWorkload {
       maxCallbackLifetimeMs: MAX_LIFETIME_MS,
     },
     listUnchecked: (checks) => ({
-      major: INNER_REQUIREMENTS
-        .filter(({ check }) => !checks.has(check))
-        .map(({ text }) => text),
+      major: listUncheckedRequirements(checks),
       minor: OPEN_DETAILS,
     }),
     samples: callbackSamples(),
     // This is a getter because the tolerance can grow during the test.
     get recoveryMs() {
-      return MAX_LIFETIME_MS + RECOVERY_MARGIN_MS + (pauseToleranceMs?.() ?? 0);
+      return withTolerance(MAX_LIFETIME_MS);
     },
     peer: target,
-    check(history) {
-      const events = callbackEvents();
-      const graceMs = pauseToleranceMs?.();
-      return [
-        ...checkCallbacks(history, target.rpcs, nodeIds, graceMs, events),
-        ...checkNumber(events).filter(({ outcome }) => outcome === "pass"),
-      ];
-    },
+    check,
+    seekEvidence: (history) =>
+      seekCalls({ check: () => check(history), fire, target, withTolerance }),
     // The exercise doesn't say how to report the number, so a wrong one is only a hint.
     checkBeyondMaelstrom() {
       const events = callbackEvents();
@@ -230,10 +234,36 @@ export function callbacksTest(options: WorkloadOptions): TestWorkload {
     },
     summary(history, checks) {
       const rpcs = plural(countAcknowledged(history, "fire"), "RPC");
-      const calls = checks?.has("calls")
-        ? " each callback was called once,"
+      const calls = checks && hasProvenCalls(checks)
+        ? " the callbacks were called once for each RPC,"
         : "";
       return `both sample cases match, the counts were right for ${rpcs},${calls} and the count after the last deadline was 0`;
     },
   };
+}
+
+function hasProvenCalls(checks: ReadonlySet<string>): boolean {
+  return checks.has("calls") &&
+    !UNPROVEN_CALLS.some((name) => checks.has(name));
+}
+
+/** Returns the requirements that only the events inside a node can verify, unless they have. */
+function listUncheckedRequirements(checks: ReadonlySet<string>): string[] {
+  const calls = `whether each callback is called exactly once (${
+    explainUnprovenCalls(checks)
+  })`;
+  const number = "whether the node counts the callbacks that it reaps";
+  return [
+    ...hasProvenCalls(checks) ? [] : [calls],
+    ...checks.has("reported-number") ? [] : [number],
+  ];
+}
+
+function explainUnprovenCalls(checks: ReadonlySet<string>): string {
+  const line = `"${formatCallLine("ID")}"`;
+  if (checks.has("unlogged-calls")) {
+    return `the log lacks ${line} for some RPCs`;
+  }
+  if (checks.has("calls")) return "Gyre saw that only in some seeds or nodes";
+  return `to test that, let it log ${line} to stderr, where ID is the msg_id of its RPC`;
 }

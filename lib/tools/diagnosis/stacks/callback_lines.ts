@@ -1,8 +1,11 @@
 /** Marks the source lines that called a callback wrongly, or kept a node from calling it. */
+import { isFromCheck } from "../../../testing/checkers/check_name.ts";
 import type { CallbackMistake } from "../../../testing/checkers/facts.ts";
+import { formatCallLine } from "../../../util/call_line.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { listProblems } from "../analysis/problems.ts";
 import type { SourceMark } from "../story/story.ts";
+import { hint } from "../words/note.ts";
 import { type Remark, stackMarks } from "./places.ts";
 import type { StackRule } from "./rule.ts";
 
@@ -24,6 +27,7 @@ const REMARKS: Readonly<Partial<Record<CallbackMistake, Remark>>> = {
 
 /** The rule for the lines that the watch of a node's callbacks has recorded. */
 export const CALLBACK_LINES: StackRule = {
+  risks: (result) => hint("unlogged-call", describeUnloggedCall(result)),
   places: ({ result }) => markCalls(result),
   hasLines: ({ result }) => markCalls(result).length > 0,
 };
@@ -33,9 +37,16 @@ function markCalls(result: TestResult): SourceMark[] {
   const remark = mistake && REMARKS[mistake];
   // A thread may have died before it came to a correct call.
   if (remark === undefined || result.threadError) return [];
-  // Both calls of a callback may come from the same line.
-  const distinct = new Map(
-    places.map((place) => [`${place.file}:${place.line}`, place]),
-  );
-  return [...distinct.values()].flatMap((place) => stackMarks([place], remark));
+  return places.flatMap((place) => stackMarks([place], remark));
+}
+
+/** A logger may drop lines, so a few missing ones prove no mistake. */
+function describeUnloggedCall({ findings }: TestResult): string[] {
+  const { nodes: [node] = [], keys: [msgId] = [] } =
+    findings.find((finding) => isFromCheck(finding, "unlogged-calls")) ?? {};
+  if (msgId === undefined) return [];
+  const line = formatCallLine(String(msgId));
+  return [
+    `the log of ${node} has no "${line}", although it has the lines of later RPCs. Either the callback of that RPC was never called, or its line got lost`,
+  ];
 }

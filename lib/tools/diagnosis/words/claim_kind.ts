@@ -60,6 +60,7 @@ type NoteKind =
   | "exit"
   | "held-back"
   | "slowed-loop"
+  | "unlogged-call"
   | "replication"
   | "leaky-library";
 

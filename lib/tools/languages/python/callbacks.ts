@@ -4,11 +4,12 @@
  *
  * It adds one line of JSON for each `CallbackEvent` to a file, the record. The
  * node's log stays as it is, and the program may redirect its stderr. If the
- * code can't record an event, it removes the file.
+ * code may have missed an event, it removes the file.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CallbackEvent } from "../../../testing/checkers/callback_events.ts";
+import { WATCH_VARIABLE } from "../../../util/call_line.ts";
 import { orElse } from "../../../util/or_else.ts";
 import type { Variables } from "../runtime.ts";
 import { textOf } from "../shared/folders.ts";
@@ -16,7 +17,6 @@ import { installModules } from "./probe.ts";
 
 /** Matches the embedded files that the watch needs. */
 const FILES = /sitecustomize|_gyre_(files|isolation|callbacks)/;
-const VARIABLE = "GYRE_CALLBACKS";
 const RECORD = "callbacks.jsonl";
 
 /** The record of all nodes of one run. */
@@ -35,7 +35,7 @@ export function installCallbackWatch(folder: string): CallbackRecord {
   // A node may be in the middle of writing the last line.
   const readLines = () => textOf(path).split("\n").slice(0, -1);
   return {
-    load: (env) => ({ ...loadModules(env), [VARIABLE]: path }),
+    load: (env) => ({ ...loadModules(env), [WATCH_VARIABLE]: path }),
     read: () => orElse(() => readLines().map((line) => JSON.parse(line)), []),
   };
 }

@@ -1,7 +1,7 @@
 /** Facts about the callback exercise: the calls inside a node, and the fixes. */
 import { isRounded } from "../../stored_run.ts";
 import { codeAt, type Facts, labels, marksLine, says } from "../fact.ts";
-import { allLogs, internal, marked, sent } from "../queries.ts";
+import { allLogs, internal, logOf, marked, sent } from "../queries.ts";
 import type { Message, Run } from "../run.ts";
 
 /** The words of a headline that each fix needs, by the fix's first words. */
@@ -62,6 +62,21 @@ export const CALLBACKS = {
       marksLine(
         "Called the callback",
         (place, run) => codeAt(place, run).includes("("),
+      ),
+    ],
+  },
+  "unlogged-call": {
+    fact: "The node has sent this RPC, and has logged calls, but not this one.",
+    except: "that the other lines belong to later RPCs",
+    checks: [
+      says(
+        'the log of {node} has no "gyre-callback({count})", although it has the lines of later RPCs. {causes}',
+        (run, { node, count }) => {
+          const log = logOf(run, node);
+          return rpcWith(run, count) !== undefined &&
+            log.includes("gyre-callback(") &&
+            !log.includes(`gyre-callback(${count})`);
+        },
       ),
     ],
   },

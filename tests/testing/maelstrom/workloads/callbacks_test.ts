@@ -134,6 +134,10 @@ Deno.test("callbacks workload: a pass claims the calls only if it has checked th
   ];
   assertEquals(claimsCalls("reported-number"), [false, false]);
   assertEquals(claimsCalls("calls"), [true, true]);
+  // These come from another node, or another seed.
+  for (const gap of ["unlogged-calls", "awaited-calls", "unseen-calls"]) {
+    assertEquals(claimsCalls("calls", gap), [false, false]);
+  }
 });
 
 Deno.test("callbacks workload: an error that the program has caught is a hint", () => {

@@ -34,14 +34,13 @@ function marksOf(result: TestResult, kind: string): string[] {
     .map(({ line, label }) => `${line}: ${label}`);
 }
 
-Deno.test("callback lines: each distinct line of a call is marked, or the method that lacks one", () => {
+Deno.test("callback lines: each line of a call is marked, or the method that lacks one", () => {
   const marks = (mistake: CallbackMistake, ...lines: number[]) =>
     marksOf(withMistake(mistake, lines), "callback-call");
   assertEquals(marks("called-twice", 3, 5), [
     "3: Called the callback",
     "5: Called the callback",
   ]);
-  assertEquals(marks("called-twice", 3, 3), ["3: Called the callback"]);
   assertEquals(marks("uncalled-on-reply", 3), ["3: Should call the callback"]);
   assertEquals(marks("scan-fails", 3), ["3: The scan ended here"]);
   assertEquals(marks("never-reaps", 3), []);

@@ -1,4 +1,4 @@
-"""Watches the callbacks of the exercise's method async_rpc.
+"""Watches the callbacks of the exercise's method async_rpc, without replacing any.
 
 ../../callbacks.ts describes the record. The other files are loaded only when the
 program defines that method.
@@ -8,21 +8,27 @@ from __future__ import annotations
 
 import builtins
 import os
+import sys
 
 from _gyre_files import is_own
-
-# The folder of Gyre's modules is soon removed from Python's path.
-from _gyre_isolation import originals  # noqa: F401
+from _gyre_isolation.threads import wrap_new_threads
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any
+    from typing import Any, Callable
+
+    Function = Callable[..., Any]
 
 # The program may change its environment before it defines a class.
 RECORD = os.environ["GYRE_CALLBACKS"]
 FUNCTION_TYPE = type(is_own)
-# The flags of a function with *args or **keywords.
-TAKES_ANY = 0x04 | 0x08
+# The flags of a function with *args, and of one with **keywords.
+TAKES_ARGS, TAKES_KEYWORDS = 0x04, 0x08
+HAS_MONITORING = sys.version_info >= (3, 12)
+
+# Prepares the function of a new thread, once the watch has begun.
+prepare_thread: Callable[[Function], Function] | None = None
+has_unprepared_thread = False
 
 
 def await_classes() -> None:
@@ -37,6 +43,16 @@ def await_classes() -> None:
         return built
 
     builtins.__build_class__ = build_and_watch
+    if not HAS_MONITORING:
+        wrap_new_threads(on_new_thread)
+
+
+def on_new_thread(function: Function) -> Function:
+    global has_unprepared_thread
+    if prepare_thread:
+        return prepare_thread(function)
+    has_unprepared_thread = True
+    return function
 
 
 def is_like_exercise(owner: type) -> bool:
@@ -47,9 +63,7 @@ def is_like_exercise(owner: type) -> bool:
     code = method.__code__
     parameters = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
     has_same_shape = len(parameters) == 4 and parameters[-1] == "callback"
-    # A weak reference would not keep a callback's stand-in alive, or would bypass it.
-    may_refer_weakly = any("weak" in name.lower() for name in method.__globals__)
-    return has_same_shape and not code.co_flags & TAKES_ANY and not may_refer_weakly
+    return has_same_shape and not code.co_flags & (TAKES_ARGS | TAKES_KEYWORDS)
 
 
 def find_own_method(owner: type, name: str) -> Any:

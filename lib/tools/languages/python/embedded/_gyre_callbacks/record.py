@@ -32,7 +32,7 @@ def record(event: dict[str, Any]) -> None:
 
 
 def discard_record() -> None:
-    """A record that lacks a call would blame the node, so nothing is checked."""
+    """A record that may lack a call would blame the node, so nothing is checked."""
     try:
         remove(RECORD)
     except OSError:

@@ -1,0 +1,36 @@
+// Solves the callback exercise. Each callback passes its RPC's msg_id to `onCall`.
+module.exports = function serve(onCall) {
+  const input = require("node:readline").createInterface(process.stdin);
+  const pending = new Map();
+  let nextId = 0;
+
+  function settle(id, result) {
+    const rpc = pending.get(id);
+    pending.delete(id);
+    rpc?.callback(result);
+  }
+
+  setInterval(() => {
+    for (const [id, { ms }] of pending) {
+      if (Date.now() - ms > 2000) settle(id, new Error("timeout"));
+    }
+  }, 500);
+
+  input.on("line", (line) => {
+    const { src, dest: me, body } = JSON.parse(line);
+    const send = (dest, fields) => {
+      const body = { ...fields, msg_id: nextId++ };
+      console.log(JSON.stringify({ src: me, dest, body }));
+    };
+    if ("in_reply_to" in body) return settle(body.in_reply_to, body);
+    const reply = { type: `${body.type}_ok`, in_reply_to: body.msg_id };
+    if (body.type === "send_fire_forget") {
+      const id = nextId;
+      pending.set(id, { ms: Date.now(), callback: () => onCall(id) });
+      send(body.target, body.payload);
+      reply.pending = pending.size;
+    }
+    if (body.type === "pending_count") reply.count = pending.size;
+    send(src, reply);
+  });
+};
