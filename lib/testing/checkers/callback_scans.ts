@@ -27,7 +27,7 @@ export function findCaughtError(
   };
 }
 
-/** Checks that no error has ended a scan. Later scans may have made up for it. */
+/** Checks that no error has ended a scan. That is only a hint, as later scans may make up for it. */
 export function checkScanErrors(events: readonly CallbackEvent[]): Finding[] {
   const error = findCaughtError(events);
   return error ? toFailures("scan-errors", [error]) : [];

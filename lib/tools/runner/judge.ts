@@ -56,9 +56,8 @@ export function findProvenFailures(record: TestRecord): Finding[] {
  * Returns the first wrong output as a failure, in a workload of Gyre's own.
  * The history then lacks replies, so it must not be checked.
  *
- * Promise: In the callback exercise, a node answers every request, so it prints
- * no line that loses a reply.
- * Source: docs/reference/verdicts.md#errors-and-missing-replies
+ * Promise: A node prints only messages to stdout.
+ * Source: docs/solutions/callback-exercise.md#the-callback-exercise
  */
 export function findWrongOutput(
   { options, rejections: [first] }: TestRecord,

@@ -44,7 +44,11 @@ export interface Comparison {
   usesWildcard?: true;
 }
 
-/** Compares the printed lines with a sample. */
+/**
+ * Compares the printed lines with a sample.
+ *
+ * Promise: A program prints a sample's expected lines, in their order, before it exits. Source: docs/solutions/callback-exercise.md#samples
+ */
 export function compare(sample: Sample, lines: readonly string[]): Comparison {
   const expected = fillWildcards(sample.expected, lines);
   const requests = requestsIn(sample.input);

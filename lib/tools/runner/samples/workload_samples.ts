@@ -55,7 +55,11 @@ function chooseMode(
   return pace ? "virtual-time" : "real-time";
 }
 
-/** Converts the results of samples to the findings of a test. */
+/**
+ * Converts the results of samples to the findings of a test.
+ *
+ * Promise: A solution passes both sample cases. Source: the exercise, "Sample Test Cases"
+ */
 export function sampleFindings(results: readonly SampleResult[]): Finding[] {
   if (results.length === 0) return [];
   const problems = results.filter(isFailed).map((result): Problem => {
