@@ -5,6 +5,7 @@ import { FACTS } from "./table.ts";
 export const KINDS_OF_PROGRAMS = [
   "callback-call",
   "logged-error",
+  "mishandled-callback",
   "mutual-wait",
   "needless-wait",
   "nested-lock",
