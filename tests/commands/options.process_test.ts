@@ -215,7 +215,11 @@ test("test: only changes that matter make a challenge unofficial, and those go t
     "3b --rate 10 --latency 5 --seed 1 --strict --node-count 2 --env A=1 -- x",
   );
   assertEquals(grading, {
-    challenge: { id: "3b", changed: ["latency", "node-count"] },
+    challenge: {
+      id: "3b",
+      changed: ["latency", "node-count"],
+      weakened: ["node-count"],
+    },
     strict: true,
   });
   assertEquals(sim, [
@@ -310,6 +314,7 @@ test("sim: a program's search has default limits, which a seed or a count lifts"
       challenge: {
         id: "3c",
         changed: ["concurrency"],
+        weakened: undefined,
         clientsPerNode: 2,
         addedFaults: ["loss"],
       },

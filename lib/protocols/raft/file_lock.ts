@@ -83,7 +83,12 @@ function tryLockInDeno(path: string): Unlock | undefined {
   } finally {
     if (!isLocked) file.close();
   }
-  return isLocked ? () => file.close() : undefined;
+  if (!isLocked) return undefined;
+  return () => {
+    // A child process that is just starting shares the file, so closing isn't enough.
+    file.unlockSync();
+    file.close();
+  };
 }
 
 /** Takes the same kind of lock as Deno does, although `node:fs` has no function for it. */

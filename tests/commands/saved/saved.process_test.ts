@@ -42,8 +42,8 @@ test("defaults: the program is ., and the challenges are all", () =>
       "test --seed 4 1 -- 2": ["1 --seed 4 --bin 1-echo -- 2"],
       "test -w echo": ["-w echo --bin ."],
       "sim 1": ["1 --bin 1-echo"],
-      "sim -w echo": ["-w echo"],
-      "sim": [""],
+      "sim -w echo": ["-w echo --bin ."],
+      "sim": ["1 --bin 1-echo"],
       "leaks": ["1 --bin 1-echo"],
     };
     assertEquals(await requestsIn(cwd, Object.keys(expected)), expected);
@@ -69,8 +69,8 @@ test("gyre.json: all means its challenges, and the command line overrides it", (
       ],
       "test -w broadcast --bin 4-cas": ["-w broadcast --bin 4-cas"],
       "sim": [`3d --bin ch3/tree ${forOthers} ${TREE_START}`, "4 --bin 4-cas"],
-      "sim -w echo": ["-w echo"],
-      "sim --twice": ["--twice"],
+      "sim -w echo": ["-w echo --bin ."],
+      "sim -w kafka-raft": ["-w kafka-raft"],
       "sim 4 --node x.ts": ["4 --node x.ts"],
       "leaks 3d": [`3d --bin ch3/tree ${forOthers} ${TREE_START}`],
     };

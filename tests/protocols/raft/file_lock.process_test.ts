@@ -15,7 +15,9 @@ function openLock(name: string) {
 
 function isLocked(name: string): boolean {
   using file = openLock(name);
-  return !file.tryLockSync(true);
+  const isFree = file.tryLockSync(true);
+  if (isFree) file.unlockSync(); // another test's child process may share the file
+  return !isFree;
 }
 
 test("a journal is locked from its first write until its last user unlocks it", () => {

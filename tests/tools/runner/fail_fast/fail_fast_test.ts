@@ -124,7 +124,7 @@ Deno.test("a malformed reply that can't stop a test shows in its progress at onc
 const WHOLE: Record<string, [line: string, FakeProgram]> = {
   "a missing reply": ["2 --rate 20 --time-limit 12", ids(1, () => NEVER)],
   "a hint": [
-    "-w unique-ids --strict --time-limit 2",
+    "-w unique-ids --node-count 3 --rate 1000 --strict --time-limit 2",
     ids(1, () => ({ id: { incomparable: true } })),
   ],
   "a missed limit": [
