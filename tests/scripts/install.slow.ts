@@ -25,7 +25,7 @@ test({
     assertStringIncludes((await install(dirname(script))).stdout, "To remove");
     const { stdout } = await outcome(
       [script, "sim", "-w", "echo", "--seeds", "2", `--seed=${seed}`],
-      { cwd: home },
+      { cwd: Deno.makeTempDirSync({ dir: home }) }, // without a program
     );
     match(stdout, /^Seeds from \d+: gyre sim -w echo/m);
 
