@@ -46,16 +46,31 @@ export function isEqualInAnyOrder(a: unknown, b: unknown): boolean {
   return canonical(sortLists(a)) === canonical(sortLists(b));
 }
 
+/**
+ * Like {@linkcode isEqualInAnyOrder}, but also ignores the order of a string's
+ * characters, because a string may list items, too.
+ */
+export function mayBeReordered(a: unknown, b: unknown): boolean {
+  const sortText = (text: string) => [...text].sort().join("");
+  return canonical(sortLists(a, sortText)) ===
+    canonical(sortLists(b, sortText));
+}
+
 /** Returns a copy of a value in which every list has a canonical order. */
-function sortLists(value: unknown): unknown {
+function sortLists(
+  value: unknown,
+  changeText: (text: string) => string = (text) => text,
+): unknown {
+  if (typeof value === "string") return changeText(value);
   if (Array.isArray(value)) {
-    return value.map(sortLists)
+    return value.map((item) => sortLists(item, changeText))
       .map((item) => ({ item, json: canonical(item) }))
       .sort((a, b) => a.json < b.json ? -1 : 1)
       .map(({ item }) => item);
   }
   if (!isObject(value)) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([key, field]) => [key, sortLists(field)]),
+    Object.entries(value)
+      .map(([key, field]) => [key, sortLists(field, changeText)]),
   );
 }

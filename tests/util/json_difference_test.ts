@@ -2,6 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import {
   findJsonDifference,
   isEqualInAnyOrder,
+  mayBeReordered,
 } from "../../lib/util/json_difference.ts";
 
 Deno.test("findJsonDifference: ignores the order of fields, but not of items", () => {
@@ -38,4 +39,10 @@ Deno.test("findJsonDifference: finds a part that either side lacks, and differen
 Deno.test("isEqualInAnyOrder: ignores order at every depth, but counts repeated items", () => {
   assert(isEqualInAnyOrder({ a: [[1, 2], [0, 3]] }, { a: [[3, 0], [2, 1]] }));
   assert(!isEqualInAnyOrder([1, 1, 2], [1, 2, 2]));
+});
+
+Deno.test("mayBeReordered: also ignores the order within a string, at every depth", () => {
+  assert(mayBeReordered({ a: ["1,2", "x"] }, { a: ["x", "2,1"] }));
+  assert(!isEqualInAnyOrder("1,2", "2,1"));
+  assert(!mayBeReordered("1,2", "1,3"));
 });

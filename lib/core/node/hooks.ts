@@ -4,16 +4,23 @@
  */
 import { type Identity, INIT_TIMEOUT_MS } from "./init.ts";
 import type { LogFacts } from "./log_facts.ts";
+import type { NodeOptions } from "./options.ts";
 import type { RpcSender } from "./rpc_sender.ts";
 import type { Rpcs } from "./rpcs.ts";
 import type { Sender } from "./sender.ts";
 
-/** The private parts of a node that its hooks read. */
-interface Parts {
-  identity: Identity;
-  sender: Sender;
+/** The private parts of a node that every RPC passes through. */
+export interface RpcParts {
+  /** The options that have reached the constructor of `Node`. */
+  options: NodeOptions;
   rpcSender: RpcSender;
   rpcs: Rpcs;
+}
+
+/** The private parts of a node that its hooks read. */
+interface Parts extends RpcParts {
+  identity: Identity;
+  sender: Sender;
   /** The functions to call when the node has closed. */
   cleanUps: (() => void)[];
   /** Returns the number of valid messages received. */
@@ -158,13 +165,9 @@ export function idOf(node: { readonly nodeId: string }): string | undefined {
   return node.nodeId || undefined;
 }
 
-/**
- * Returns the `msg_id` of a node's latest RPC, which the promise form of `rpc`
- * doesn't expose. Returns `undefined` before the first RPC, or if an override of
- * `send` threw during the latest one.
- */
-export function latestRpcIdOf(node: NodeHooks): number | undefined {
-  return getParts(node).rpcSender.latestId;
+/** Returns the parts whose methods the simulator wraps, to observe a node's RPCs. */
+export function rpcPartsOf(node: NodeHooks): RpcParts {
+  return getParts(node);
 }
 
 /**

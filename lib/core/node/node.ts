@@ -173,6 +173,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     attachWatcher(this.#handlers, this.#rpcs, this.#timers);
     this.#startedAt = clock.now();
     connectHooks(this, {
+      options,
       identity,
       sender,
       rpcSender,

@@ -45,18 +45,9 @@ export class RpcSender {
   readonly #ticketKey = Symbol("RPC");
   /** The ticket of the request that the override is working on right now. */
   #currentTicket: Ticket | undefined;
-  #latestId: number | undefined;
 
   constructor(parts: RpcSenderParts) {
     this.#parts = parts;
-  }
-
-  /**
-   * The id of the latest RPC that was sent; `undefined` before the first, and
-   * after an override has thrown.
-   */
-  get latestId(): number | undefined {
-    return this.#latestId;
   }
 
   /**
@@ -71,7 +62,6 @@ export class RpcSender {
     } else {
       sender.writeOrReleaseId(identity.nodeId, dest, withMsgId(body, id), id);
     }
-    this.#latestId = id;
   }
 
   #callOverride(dest: string, body: SendBody, ticket: Ticket): void {
@@ -80,7 +70,6 @@ export class RpcSender {
     try {
       this.#parts.node.send(dest, { ...body, [this.#ticketKey]: ticket });
     } catch (error) {
-      this.#latestId = undefined; // the override may have sent an RPC of its own
       if (ticket.state === "unused") {
         ticket.state = "revoked";
         this.#parts.sender.releaseMsgId(ticket.id);

@@ -92,13 +92,9 @@ export interface LoggedCommand {
 /** Observes a replica's state machine. */
 export interface MachineObserver {
   /** Must call `apply` once, and return its result. */
-  observeApply<T>(logged: LoggedCommand, apply: () => T): T;
-  /**
-   * Must call `restore` once.
-   *
-   * @param state The state in the snapshot, which `restore` may change.
-   */
-  observeRestore(state: unknown, restore: () => void): void;
+  observeApply(logged: LoggedCommand, apply: () => Result): Result;
+  /** Must call `restore` once. */
+  observeRestore(restore: () => void): void;
   /** Called before the machine answers a query. */
   onRead(query: unknown): void;
   /** Called when the machine has failed to save or restore a snapshot. */
@@ -110,7 +106,7 @@ export type SaveState = () => string | undefined;
 
 const NO_OBSERVER: MachineObserver = {
   observeApply: (_logged, apply) => apply(),
-  observeRestore: (_state, restore) => restore(),
+  observeRestore: (restore) => restore(),
   onRead() {},
   onFailure() {},
 };

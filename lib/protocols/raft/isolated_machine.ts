@@ -86,7 +86,7 @@ export class IsolatedMachine {
     const restore = () =>
       warnIfAsync(this.#machine.restore(state), "restore", this.#node);
     try {
-      this.#observer.observeRestore(state, restore);
+      this.#observer.observeRestore(restore);
       this.#restoreFailure = undefined;
     } catch (error) {
       logFailure(this.#node, error);

@@ -8,7 +8,7 @@
 export interface StateMachine<Command, Query> {
   /**
    * Applies a command and returns its result. It must be deterministic: its
-   * effect may depend only on the command and the state. Nothing else may change
+   * effect and result may depend only on the command and the state. Nothing else may change
    * the state, except `restore`.
    *
    * To refuse a command, throw an {@linkcode RpcError} without changing the
@@ -16,9 +16,15 @@ export interface StateMachine<Command, Query> {
    * errors are logged as failures, and the caller gets error 13.
    */
   apply(command: Command): unknown;
-  /** Answers a query without changing the state. */
+  /**
+   * Answers a query without changing the state. The result may depend only on the
+   * query and the state.
+   */
   read(query: Query): unknown;
-  /** Returns the whole state without changing it, for a snapshot. */
+  /**
+   * Returns the whole state without changing it, for a snapshot. It may add fields
+   * that `restore` ignores, and may list a set's items in any order.
+   */
   save(): unknown;
   /**
    * Replaces the state.

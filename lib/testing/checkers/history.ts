@@ -91,6 +91,14 @@ export interface Finding extends Facts {
   unlisted?: number;
 }
 
+/** An observation of a check that may point to a mistake, but proves none. */
+export interface Hint {
+  /** The check's name. */
+  check: string;
+  /** A human-readable description. Its wording may change between versions. */
+  text: string;
+}
+
 /**
  * Counts requests the way Maelstrom counts operations: final requests are included,
  * and follow-up requests are not.

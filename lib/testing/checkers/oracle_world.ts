@@ -6,26 +6,39 @@ import type { ObservedRpc } from "./observed_rpc.ts";
 import type { Sometimes } from "./sometimes.ts";
 
 /**
- * The invariants that a simulation checks for each node, with descriptions. An
- * invariant's name appears as the `check` of a {@linkcode Violation}.
+ * The invariants of Gyre's library that a simulation checks on each node, with
+ * descriptions. No behaviour of a user's node can break one. An invariant's name
+ * appears as the `check` of a {@linkcode Violation}.
  */
 export const INVARIANTS = {
+  /** Promise: Every callback is called once, and on time. Source: docs/reaper.md#guarantees */
   "exactly-once": "each RPC's callback is called exactly once",
+  /** Promise: After its callback, the node keeps no reference to an RPC. Source: docs/reaper.md#guarantees */
   "nothing-leaks": "only pending RPCs keep callbacks and listeners in memory",
+  /** Promise: A callback never expires before its deadline, and unread input goes first. Source: docs/reaper.md#guarantees */
   "never-early":
     "no RPC times out before its deadline, or while its reply can be read",
+  /** Promise: Callbacks expire in the order of their deadlines. Source: docs/reaper.md#guarantees */
   "in-order": "RPCs time out in the order of their deadlines, then of sending",
+  /** Promise: With nothing pending there is no timer. Source: docs/reaper.md#guarantees */
   "in-proportion":
     "no timer is set without a pending RPC, and few fire in vain",
+  /** Promise: The reaper works for 2 ms at a time. Source: docs/reaper.md#guarantees */
   "no-long-stalls": "the reaper yields to the event loop every few ms",
+  /** Promise: Only the node that was asked can settle an RPC. Source: docs/reaper.md#guarantees */
   "replies-checked":
     "a reply settles an RPC only if it comes from the node that was asked",
+  /** Promise: `maxPending` limits the pending RPCs, and `inputGraceMs` the wait for input. Source: docs/reaper.md#options */
   "bounded": "no more RPCs are pending than the limit allows",
+  /** Promise: Invalid input never ends the process. Source: docs/reference/node-api.md#invalid-input */
   "bad-input":
     "invalid input doesn't end the node, which sends only valid messages",
+  /** Promise: An error in a callback or handler affects nothing else. Source: docs/reference/simulation.md#gyres-own-invariants */
   "failures-contained":
     "a callback or handler that throws affects nothing else",
+  /** Promise: `onReap` gets the count and the oldest age after each reap. Source: docs/reaper.md#options */
   "reported": "`onReap` gets the number and age of the RPCs that timed out",
+  /** Promise: Stdin and stdout pass on every line, unchanged and in order. Source: docs/reference/simulation.md#gyres-own-invariants */
   "every-line": "stdin and stdout lose, change, reorder and delay no line",
 } as const;
 
@@ -59,8 +72,10 @@ export interface OracleWorld {
   heldUpUntilMs(): number;
   /** Counts a rare event. */
   countRareEvent(event: Sometimes): void;
-  /** Reports a broken invariant. */
+  /** Reports a broken invariant, which is a bug in Gyre. */
   reportViolation(invariant: Invariant, text: string): void;
+  /** Reports that the user's node has failed a check. */
+  reportMistake(check: string, text: string): void;
 }
 
 /**
@@ -82,6 +97,8 @@ export interface ObservedLimits {
   inputGraceMs: number;
   /** The `msg_id` of the node's first message. */
   firstMsgId: number;
+  /** Whether the oracle gets each report to `onReap`. A subclass may replace that option. */
+  reportsReaps: boolean;
   /** The longest time needed to find out whether there is unread input, in ms. */
   inputCheckMs: number;
 }

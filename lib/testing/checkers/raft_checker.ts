@@ -9,13 +9,21 @@ import { getOrInsert } from "../../util/get_or_insert.ts";
 
 /** The checks: the properties in figure 3 of the Raft paper, and three more. */
 export const PROPERTIES = [
+  /** Promise: A term has at most one leader. Source: docs/reference/simulation.md#rafts-invariants */
   "election-safety",
+  /** Promise: A member votes only for a candidate whose log is as up to date as its own. Source: docs/reference/simulation.md#rafts-invariants */
   "election-restriction",
+  /** Promise: A leader never changes or removes its entries. Source: docs/reference/simulation.md#rafts-invariants */
   "leader-append-only",
+  /** Promise: Logs with the same entry are equal up to it, and all logs agree in the end. Source: docs/reference/simulation.md#rafts-invariants */
   "log-matching",
+  /** Promise: A member has the entries that its leader counts as replicated. Source: docs/reference/simulation.md#rafts-invariants */
   "match-index",
+  /** Promise: A leader has every entry that was committed in an earlier term. Source: docs/reference/simulation.md#rafts-invariants */
   "leader-completeness",
+  /** Promise: No two members commit different entries at one index. Source: docs/reference/simulation.md#rafts-invariants */
   "state-machine-safety",
+  /** Promise: A read includes all entries that were committed before it. Source: docs/reference/simulation.md#rafts-invariants */
   "read-linearizability",
 ] as const;
 

@@ -27,13 +27,11 @@ export class ReapChecker {
    * the age of the oldest.
    */
   #unreported = { count: 0, minAgeMs: 0, maxAgeMs: 0 };
-  /**
-   * The `onReap` report from this turn. It is checked only at the end of the turn,
-   * because the promises of timed-out RPCs settle after `onReap` is called.
-   */
-  #uncheckedReport: ReapReport | undefined;
   #lastTimedOut: ObservedRpc | undefined;
   #timeoutCountInTurn = 0;
+  /** The duration of the callbacks of this turn's timeouts. */
+  #timeoutMsInTurn = 0;
+  /** The duration of all callbacks of this turn. One callback may cancel other RPCs. */
   #callbackMsInTurn = 0;
 
   constructor(world: OracleWorld, limits: ObservedLimits) {
@@ -62,39 +60,31 @@ export class ReapChecker {
     unreported.minAgeMs = Math.max(unreported.minAgeMs, minAgeMs);
     unreported.maxAgeMs = Math.max(unreported.maxAgeMs, maxAgeMs);
     this.#timeoutCountInTurn++;
+    this.#timeoutMsInTurn += callbackMs;
+  }
+
+  /** Counts the duration of any RPC's callback. For a timeout, call `onTimeout` first. */
+  onCallback(callbackMs: number): void {
     this.#callbackMsInTurn += callbackMs;
   }
 
-  /** Stores the report that the node passed to `onReap`. */
-  onReapReport(report: ReapReport): void {
-    this.#uncheckedReport = report;
-  }
-
-  /**
-   * Compares this turn's report, if any, with the RPCs that timed out since the
-   * previous report, and then clears both.
-   */
-  checkAndClearReport(): void {
-    const report = this.#uncheckedReport;
-    if (report === undefined) return;
+  /** Compares a report to `onReap` with the RPCs that timed out since the previous one. */
+  checkReport(report: ReapReport): void {
     const { count, minAgeMs, maxAgeMs } = this.#unreported;
-    this.#uncheckedReport = undefined;
     this.#unreported = { count: 0, minAgeMs: 0, maxAgeMs: 0 };
     const isAgeRight = report.oldestAgeMs >= minAgeMs - EPSILON_MS &&
       report.oldestAgeMs <= maxAgeMs + EPSILON_MS;
-    if (report.count === count && isAgeRight) return;
+    const isRight = report.count === count && isAgeRight;
+    if (isRight || !this.#limits.reportsReaps) return;
     this.#world.reportViolation(
       "reported",
       `\`onReap\` got ${report.count} RPCs, the oldest of ${report.oldestAgeMs} ms, but ${count} timed out, the oldest of ${minAgeMs} to ${maxAgeMs} ms`,
     );
   }
 
-  /**
-   * Checks at the end of a run that every timeout was reported. A report that is still
-   * unchecked is assumed to cover the remaining timeouts.
-   */
+  /** Checks at the end of a run that every timeout was reported. */
   checkAllReported(): void {
-    if (this.#unreported.count > 0 && this.#uncheckedReport === undefined) {
+    if (this.#unreported.count > 0 && this.#limits.reportsReaps) {
       this.#world.reportViolation(
         "reported",
         `\`onReap\` was never called for ${this.#unreported.count} RPCs that timed out`,
@@ -105,6 +95,7 @@ export class ReapChecker {
   /** Resets the per-turn counters. Call this after all checks of a turn. */
   resetTurn(): void {
     this.#timeoutCountInTurn = 0;
+    this.#timeoutMsInTurn = 0;
     this.#callbackMsInTurn = 0;
   }
 
@@ -112,7 +103,7 @@ export class ReapChecker {
   checkStall(): void {
     const count = this.#timeoutCountInTurn;
     if (count === 0) return;
-    const totalMs = this.#callbackMsInTurn;
+    const totalMs = this.#timeoutMsInTurn;
     const meanCallbackMs = totalMs / count;
     const allowedOverrunMs = CALLBACKS_PER_CLOCK_READ * meanCallbackMs;
     if (totalMs > TIME_SLICE_MS + allowedOverrunMs + EPSILON_MS) {

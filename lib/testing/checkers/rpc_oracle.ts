@@ -6,7 +6,9 @@ import { ErrorCode, type RpcError } from "../../util/errors.ts";
 import type { Body, Message } from "../../core/rpc/message.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 import type { ReapReport } from "../../core/rpc/rpc_stats.ts";
-import { countRpcListeners } from "../../util/abort_listeners.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
+import { sharedListenerOf } from "../../util/on_abort.ts";
+import { isSafeInteger } from "../../util/is_integer.ts";
 import { mayAnswer, type ObservedRpc } from "./observed_rpc.ts";
 import type { Invariant, ObservedLimits, OracleWorld } from "./oracle_world.ts";
 import { ReapChecker, TIMER_RESOLUTION_MS } from "./reap_checker.ts";
@@ -33,8 +35,7 @@ const RPC_COUNTERS = ["registered", "replied", "reaped", "cancelled"] as const;
 const REPLY_COUNTERS = ["late", "duplicate", "stray", "unknown"] as const;
 type Counter =
   | typeof RPC_COUNTERS[number]
-  | typeof REPLY_COUNTERS[number]
-  | "invalid_lines";
+  | typeof REPLY_COUNTERS[number];
 
 type RpcOutcome = "replied" | "reaped" | "cancelled";
 
@@ -44,6 +45,16 @@ interface EndedRpc {
   peer: string;
   /** The counter that a further reply from `peer` must increase. */
   nextReplyCounter: "duplicate" | "late";
+}
+
+/** An abort signal of a node's RPCs. */
+interface SignalUse {
+  pendingCount: number;
+  /**
+   * The callbacks that the RPCs have added to the signal. Its other callbacks
+   * belong to other work, such as a sleep or another node.
+   */
+  readonly listeners: unknown[];
 }
 
 /**
@@ -58,8 +69,7 @@ export class RpcOracle {
   readonly #ended = new Map<number, EndedRpc>();
   /** The RPC whose callback must be called in this turn. */
   #rpcAwaitingCallback: ObservedRpc | undefined;
-  /** The number of pending RPCs that use each abort signal. */
-  readonly #pendingCountBySignal = new Map<AbortSignal, number>();
+  readonly #signalUses = new Map<AbortSignal, SignalUse>();
   /**
    * The time at which the latest reap first waited for input. It is cleared when
    * the node reports a reap.
@@ -104,13 +114,18 @@ export class RpcOracle {
   /** An upper bound on the time until all currently pending RPCs have ended, in ms. */
   get maxDrainMs(): number {
     if (this.pendingCount === 0) return 0;
-    const { reapIntervalMs, inputGraceMs, inputCheckMs } = this.#limits;
     const now = this.#world.now();
     let lastDeadlineMs = now;
     for (const { deadline } of this.#pending.values()) {
       lastDeadlineMs = Math.max(lastDeadlineMs, deadline);
     }
-    return lastDeadlineMs - now + reapIntervalMs + inputGraceMs + inputCheckMs;
+    return lastDeadlineMs - now + this.#maxDelayMs;
+  }
+
+  /** The longest time for which the node may postpone a timeout, in ms. */
+  get #maxDelayMs(): number {
+    const { reapIntervalMs, inputGraceMs, inputCheckMs } = this.#limits;
+    return reapIntervalMs + inputGraceMs + inputCheckMs;
   }
 
   /** Whether the deadline of a pending RPC has passed. */
@@ -132,7 +147,7 @@ export class RpcOracle {
   }
 
   /**
-   * Starts tracking an RPC that the node has sent, and checks the limit on pending RPCs.
+   * Starts tracking an RPC that the node is about to send, and checks the limit on pending RPCs.
    *
    * @param id The request's `msg_id`.
    * @param mayForward Whether `dest` may forward the request, so that any node may reply.
@@ -161,11 +176,23 @@ export class RpcOracle {
         `RPC ${id} was sent with ${this.pendingCount} pending (limit: ${this.#limits.maxPending})`,
       );
     }
-    if (signal) this.#countSignalUse(signal, 1);
+    if (signal) this.#addSignalUse(signal);
     this.#pending.set(id, rpc);
     this.#latestRpcId = id;
     this.#expectedStats.registered++;
     return rpc;
+  }
+
+  /** Forgets an RPC whose request could not be sent. */
+  onRpcWithdrawn(rpc: ObservedRpc): void {
+    this.#remove(rpc);
+    this.#expectedStats.registered--;
+  }
+
+  #remove({ id, signal }: ObservedRpc): void {
+    this.#pending.delete(id);
+    const use = signal && this.#signalUses.get(signal);
+    if (use) use.pendingCount--;
   }
 
   /**
@@ -202,6 +229,11 @@ export class RpcOracle {
     this.#world.countRareEvent(`${kind} reply`);
   }
 
+  /**
+   * Settles an RPC with its reply, and checks "fresh-ids".
+   *
+   * Promise: No process of a node repeats the ids of an earlier one. Source: docs/reference/node-api.md#the-nodes-options
+   */
   #acceptReply(rpc: ObservedRpc, reply: Message, sequence: number): void {
     const now = this.#world.now();
     if (now === rpc.deadline) {
@@ -212,8 +244,8 @@ export class RpcOracle {
     }
     const predatesRpc = sequence < rpc.priorMessageCount;
     if (predatesRpc) {
-      this.#world.reportViolation(
-        "replies-checked",
+      this.#world.reportMistake(
+        "fresh-ids",
         `RPC ${rpc.id} to ${rpc.dest} is settled by the reply to an earlier RPC with the same number: use another 'firstMsgId' after each restart`,
       );
     }
@@ -242,11 +274,21 @@ export class RpcOracle {
       );
     }
     rpc.isSettled = true;
-    this.#pending.delete(rpc.id);
-    if (rpc.signal) this.#countSignalUse(rpc.signal, -1);
+    this.#remove(rpc);
+    const outcome = this.#checkOutcome(rpc, error, reply, callbackMs);
+    this.#expectedStats[outcome]++;
+    this.#reapChecker.onCallback(callbackMs);
+    return outcome;
+  }
+
+  #checkOutcome(
+    rpc: ObservedRpc,
+    error: RpcError | undefined,
+    reply: Body | undefined,
+    callbackMs: number,
+  ): RpcOutcome {
     if (rpc.answer !== undefined) {
       this.#checkReply(rpc, rpc.answer, error, reply);
-      this.#expectedStats.replied++;
       return "replied";
     }
     this.#ended.set(rpc.id, { peer: rpc.dest, nextReplyCounter: "late" });
@@ -257,7 +299,6 @@ export class RpcOracle {
       );
     } else if (error.code === ErrorCode.timeout) {
       this.#reapChecker.onTimeout(rpc, callbackMs);
-      this.#expectedStats.reaped++;
       return "reaped";
     } else if (!this.#mayCancel(rpc)) {
       this.#world.reportViolation(
@@ -266,7 +307,6 @@ export class RpcOracle {
       );
     }
     // Every RPC needs an outcome, so the two violations above also count as cancelled.
-    this.#expectedStats.cancelled++;
     return "cancelled";
   }
 
@@ -295,7 +335,7 @@ export class RpcOracle {
 
   /** Called when the node has reported a reap. */
   onReapReport(report: ReapReport): void {
-    this.#reapChecker.onReapReport(report);
+    this.#reapChecker.checkReport(report);
     // The next reap gets a new grace period, even for RPCs that have already
     // expired.
     this.#reapStartMs = undefined;
@@ -338,9 +378,8 @@ export class RpcOracle {
       );
     }
     const { hasReapedInTurn } = this.#reapChecker;
-    this.#reapChecker.checkAndClearReport();
     this.#checkAndForgetUnusedSignals();
-    if (isTimerTurn && !hasReapedInTurn) this.#onIdleWake();
+    if (isTimerTurn && !hasReapedInTurn && !this.#isClosed) this.#onIdleWake();
     this.#reapChecker.checkStall();
     if (hasReapedInTurn && this.hasOverdueRpc) {
       this.#world.countRareEvent("reap cut by its slice");
@@ -349,11 +388,12 @@ export class RpcOracle {
     this.#reapChecker.resetTurn();
   }
 
-  /** Checks the node at the end, when no RPC may be pending. */
+  /** Checks the node when the run or its process ends. */
   checkAtEnd(node: AnyNode): void {
     const stats = node.stats();
-    this.#checkNothingPending(stats.pending);
-    this.#reapChecker.checkAllReported();
+    this.#checkNothingStuck(stats.pending);
+    // A reap is reported only when its last RPC has ended.
+    if (!this.hasOverdueRpc) this.#reapChecker.checkAllReported();
     this.#compareCounters("exactly-once", RPC_COUNTERS, stats);
     // A node remembers only its recent RPCs, and counts replies to older RPCs as
     // unknown. The model doesn't imitate that, so long runs skip this comparison.
@@ -362,7 +402,13 @@ export class RpcOracle {
     if (remembersAll) {
       this.#compareCounters("replies-checked", REPLY_COUNTERS, stats);
     }
-    this.#compareCounters("bad-input", ["invalid_lines"], stats);
+    // A user's code may pass further lines to its node, so this is a lower bound.
+    if (stats.invalid_lines < this.#expectedStats.invalid_lines) {
+      this.#world.reportViolation(
+        "bad-input",
+        `${this.#expectedStats.invalid_lines} lines were invalid, but the node counted only ${stats.invalid_lines}`,
+      );
+    }
     // The node also counts failures outside RPC callbacks, so this is a lower bound.
     if (stats.failures < this.#expectedStats.failures) {
       this.#world.reportViolation(
@@ -372,16 +418,19 @@ export class RpcOracle {
     }
   }
 
-  #checkNothingPending(reportedCount: number): void {
+  /** Background work may send RPCs forever, so an open node may have recent ones. */
+  #checkNothingStuck(reportedCount: number): void {
     const text =
       `the node still counts ${reportedCount} pending RPCs at the end`;
-    const [rpc] = this.#pending.values();
+    const dueByMs = this.#world.now() - this.#maxDelayMs;
+    const rpc = this.listPending()
+      .find(({ deadline }) => this.#isClosed || deadline < dueByMs);
     if (rpc) {
       this.#world.reportViolation(
         "exactly-once",
         `${text}: RPC ${rpc.id} to ${rpc.dest} never ended`,
       );
-    } else if (reportedCount > 0) {
+    } else if (reportedCount !== this.pendingCount) {
       this.#world.reportViolation("nothing-leaks", text);
     }
   }
@@ -411,7 +460,10 @@ export class RpcOracle {
     error: RpcError | undefined,
     reply: Body | undefined,
   ): void {
-    const gotError = error !== undefined && error.code === answer["code"];
+    const code = isSafeInteger(answer["code"])
+      ? answer["code"]
+      : ErrorCode.crash;
+    const gotError = error?.code === code;
     const gotReply = error === undefined && reply?.type === answer.type &&
       reply.in_reply_to === rpc.id;
     const matchesAnswer = answer.type === "error" ? gotError : gotReply;
@@ -438,11 +490,14 @@ export class RpcOracle {
     );
   }
 
-  #countSignalUse(signal: AbortSignal, change: 1 | -1): void {
-    this.#pendingCountBySignal.set(
-      signal,
-      (this.#pendingCountBySignal.get(signal) ?? 0) + change,
-    );
+  #addSignalUse(signal: AbortSignal): void {
+    const use = getOrInsert(this.#signalUses, signal, () => ({
+      pendingCount: 0,
+      listeners: [],
+    }));
+    // RPCs share one listener, which the first of them has just added.
+    if (use.pendingCount === 0) use.listeners.push(listenersOf(signal).at(-1));
+    use.pendingCount++;
   }
 
   /**
@@ -450,10 +505,11 @@ export class RpcOracle {
    * removed its listeners from those that have not been aborted.
    */
   #checkAndForgetUnusedSignals(): void {
-    for (const [signal, count] of this.#pendingCountBySignal) {
-      if (count > 0) continue;
-      this.#pendingCountBySignal.delete(signal);
-      const listenerCount = countRpcListeners(signal);
+    for (const [signal, { pendingCount, listeners }] of this.#signalUses) {
+      if (pendingCount > 0) continue;
+      this.#signalUses.delete(signal);
+      const listenerCount = listenersOf(signal)
+        .filter((listener) => listeners.includes(listener)).length;
       if (listenerCount === 0 || signal.aborted) continue;
       this.#world.reportViolation(
         "nothing-leaks",
@@ -493,4 +549,9 @@ export class RpcOracle {
       );
     }
   }
+}
+
+/** Returns the callbacks that wait for a signal, oldest first. */
+function listenersOf(signal: AbortSignal): unknown[] {
+  return [...sharedListenerOf(signal)?.callbacks ?? []];
 }

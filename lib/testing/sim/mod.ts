@@ -64,6 +64,7 @@ export {
 } from "../trace/fault.ts";
 export type {
   Finding,
+  Hint,
   HistoryEntry,
   Operation,
   OperationStatus,

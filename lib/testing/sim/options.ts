@@ -68,7 +68,8 @@ export interface SimulationOptions {
   /** Options of the nodes, except the clock. */
   nodeOptions?: Omit<NodeOptions, "clock">;
   /**
-   * The class of the nodes.
+   * The class of the nodes. It must pass the options `clock` and `firstMsgId`, and
+   * the transport of `connect`, on to `Node`.
    *
    * @default {Node}
    */

@@ -1,6 +1,6 @@
 /** The result of a simulation. */
 import type { Facts } from "../checkers/facts.ts";
-import type { Finding, HistoryEntry } from "../checkers/history.ts";
+import type { Finding, Hint, HistoryEntry } from "../checkers/history.ts";
 import type { SimulationMetrics } from "../checkers/metrics.ts";
 import type { SometimesCounts } from "../checkers/sometimes.ts";
 import type { Leadership } from "../elections/leader_watch.ts";
@@ -8,7 +8,7 @@ import type { Fault } from "../trace/fault.ts";
 
 /**
  * The outcome of a simulation. It is "undecided" if no check failed, but at
- * least one was inconclusive.
+ * least one was inconclusive, or if a bug in Gyre has ended the run.
  */
 export type Outcome = "pass" | "fail" | "undecided";
 
@@ -18,7 +18,7 @@ export interface Violation extends Facts {
    * The name of the check: one of {@linkcode INVARIANTS}, a check of the workload
    * or your own, "set-up", "progress", "unfinished", "unhandled",
    * "answered-once", "late-reply", "reply-type", "malformed-reply", "addressed",
-   * "replicas-agree", "snapshots" or "limit".
+   * "fresh-ids", "receive", "replicas-agree", "snapshots" or "limit".
    */
   check: string;
   /** A description of the problem. */
@@ -27,8 +27,13 @@ export interface Violation extends Facts {
   event: number;
   /** The simulated time at which the problem was found, in ms. */
   atMs: number;
-  /** The node at fault, if a single node is to blame. */
+  /** The node on which the problem occurred, if it concerns a single node. */
   node?: string;
+  /**
+   * Set if Gyre's library has broken one of its {@linkcode INVARIANTS}. Your node is
+   * not at fault, so the run's outcome is "undecided".
+   */
+  isGyreBug?: true;
 }
 
 /** Counts of messages, RPCs and operations. */
@@ -99,6 +104,11 @@ export interface SimulationResult {
    * early, and of the checks of replicas.
    */
   findings: Finding[];
+  /**
+   * The observations that may point to a mistake, but prove none, such as replicas
+   * that save different states. They don't affect the outcome.
+   */
+  hints: Hint[];
   /** The clients' operations and their results. */
   history: HistoryEntry[];
   /** The planned faults. */

@@ -3,6 +3,7 @@
  * determines a whole run. A cut removes parts of that run, which is how a
  * failure is shrunk.
  */
+import type { Hint } from "../../testing/checkers/history.ts";
 import type { ObservedRun } from "../source_lines/observed_run.ts";
 import type { ShortRun } from "./short_run.ts";
 import type { TestResult } from "../runner/result.ts";
@@ -57,6 +58,8 @@ export interface Played extends Trial, ShortRun {
   unconfirmed?: TestResult;
   /** Says why a replica's `restore` never ran, if the nodes have a replica. */
   restoreGap?: string | undefined;
+  /** The hints of the simulator's checks. Unlike those in `result`, they never fail a run. */
+  hints?: readonly Hint[];
 }
 
 /**

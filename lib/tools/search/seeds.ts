@@ -306,7 +306,10 @@ export class Seeds {
     }
   }
 
-  #collectHints({ seed, result, unconfirmed }: Played): void {
+  #collectHints({ seed, result, unconfirmed, hints = [] }: Played): void {
+    for (const { check, text } of hints) {
+      keepLowest(this.hints, check, { seed, text });
+    }
     if (unconfirmed) {
       const problem = problemText(unconfirmed);
       const text =

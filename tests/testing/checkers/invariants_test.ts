@@ -1,13 +1,15 @@
-/** Tests each invariant with a faulty node that violates it. */
+/** Tests each invariant with a fault that is planted in the library. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { callbacks, Node } from "../../../lib/mod.ts";
 import type { Clock } from "../../../lib/util/clock.ts";
 import type {
   NodeOptions,
   RpcOptions,
-  SendBody,
   Transport,
 } from "../../../lib/core/node/node.ts";
+import { rpcPartsOf } from "../../../lib/core/node/hooks.ts";
+import type { Rpcs } from "../../../lib/core/node/rpcs.ts";
+import { onAbort, sharedListenerOf } from "../../../lib/util/on_abort.ts";
 import type { RpcCallback } from "../../../lib/core/rpc/pending_rpcs.ts";
 import type { ReapReport } from "../../../lib/core/rpc/rpc_stats.ts";
 import {
@@ -34,21 +36,42 @@ async function firstViolation(
   return violations[0];
 }
 
+/** Creates a node class with a changed table of RPCs, which the observer then wraps. */
+function withTable(change: (rpcs: Rpcs) => void): typeof Node {
+  return class extends Node {
+    constructor(options: NodeOptions) {
+      super(options);
+      change(rpcPartsOf(this).rpcs);
+    }
+  } as typeof Node;
+}
+
+/** Creates a node class that uses other options than it claims. */
+function withOptions(
+  change: (options: NodeOptions) => NodeOptions,
+): typeof Node {
+  return class extends Node {
+    constructor(options: NodeOptions) {
+      super({ ...options, ...change(options) });
+      rpcPartsOf(this).options = options;
+    }
+  } as typeof Node;
+}
+
 /** Creates a node class that changes the callbacks and options of RPCs. */
 function withRpc(
   change: (
     callback: RpcCallback,
     options: RpcOptions,
   ) => [RpcCallback, RpcOptions],
-): new (options?: NodeOptions) => Node {
-  class Broken extends Node {
-    // deno-lint-ignore no-explicit-any
-    override rpc(dest: string, body: SendBody, ...rest: any[]): any {
-      const [callback, options] = change(rest[0], rest[1] ?? {});
-      return super.rpc(dest, body, callback, options);
-    }
-  }
-  return Broken;
+): typeof Node {
+  return withTable((rpcs) => {
+    const start = rpcs.start.bind(rpcs);
+    rpcs.start = (dest, body, givenOptions, givenCallback) => {
+      const [callback, options] = change(givenCallback, givenOptions);
+      return start(dest, body, options, callback);
+    };
+  });
 }
 
 /** Creates a node class that changes the clock. */
@@ -78,7 +101,7 @@ async function assertBreaks(
   assert(violation, `${invariant} was not seen to break`);
   assertEquals(violation.check, invariant, violation.text);
   assertStringIncludes(violation.text, text);
-  assert(violation.event > 0);
+  assert(violation.event > 0 && violation.isGyreBug);
 }
 
 Deno.test("exactly-once: finds a callback that is called twice", () =>
@@ -290,37 +313,21 @@ Deno.test("replies-checked: finds an RPC that is settled by another node's reply
   assertEquals(await firstViolation(options), undefined);
   await assertBreaks("replies-checked", "by a message that is not its reply", {
     ...options,
-    nodeClass: class extends Node {
-      override receive(line: string): void {
-        super.receive(
-          line.includes("ask_ok") ? line.replace('"n2"', '"n1"') : line,
-        );
-      }
-    },
+    nodeClass: withTable((rpcs) => {
+      const settle = rpcs.settle.bind(rpcs);
+      rpcs.settle = (reply) => settle({ ...reply, src: "n1" });
+    }),
   });
 });
-
-/** The destinations of each node's RPCs. */
-const asked = new WeakMap<Node, Map<number, string>>();
 
 Deno.test("replies-checked: finds a node that ignores the sender of replies", () =>
   assertBreaks("replies-checked", "by a message that is not its reply", {
     network: { latency: { distribution: "uniform", meanMs: 20 } },
     faults: [{ kind: "stray", at: 0, until: 10_000, probability: 0.9 }],
-    nodeClass: class extends Node {
-      // deno-lint-ignore no-explicit-any
-      override rpc(dest: string, body: SendBody, ...rest: any[]): any {
-        const id = super.rpc(dest, body, rest[0], rest[1]);
-        if (!asked.has(this)) asked.set(this, new Map());
-        asked.get(this)!.set(id, dest);
-        return id;
-      }
-      override receive(line: string): void {
-        const message = JSON.parse(line);
-        const dest = asked.get(this)?.get(message.body.in_reply_to);
-        super.receive(JSON.stringify({ ...message, src: dest ?? message.src }));
-      }
-    },
+    nodeClass: withRpc((callback, options) => [callback, {
+      ...options,
+      mayForward: true,
+    }]),
   }));
 
 Deno.test("replies-checked: finds a callback that fails without a reason", () =>
@@ -335,11 +342,7 @@ Deno.test("replies-checked: finds a callback that fails without a reason", () =>
 Deno.test("bounded: finds more pending RPCs than `maxPending`", () =>
   assertBreaks("bounded", "(limit: 2)", {
     nodeOptions: { maxPending: 2 },
-    nodeClass: class extends Node {
-      constructor(options: NodeOptions) {
-        super({ ...options, maxPending: 1000 });
-      }
-    } as typeof Node,
+    nodeClass: withOptions(() => ({ maxPending: 1000 })),
   }));
 
 Deno.test("bounded: finds an RPC that is refused below `maxPending`", async () => {
@@ -347,21 +350,17 @@ Deno.test("bounded: finds an RPC that is refused below `maxPending`", async () =
   assertEquals(await firstViolation({ nodeOptions }), undefined);
   await assertBreaks("bounded", "an RPC was refused with 1 pending", {
     nodeOptions,
-    nodeClass: class extends Node {
-      constructor(options: NodeOptions) {
-        super({ ...options, maxPending: 1 });
-      }
-    } as typeof Node,
+    nodeClass: withOptions(() => ({ maxPending: 1 })),
   });
 });
 
 Deno.test("bounded: finds a wait for input longer than `inputGraceMs`", () =>
   assertBreaks("bounded", "ms ago still waits for input (limit: 2000 ms)", {
-    nodeClass: class extends Node {
+    nodeClass: class extends withOptions(() => ({ inputGraceMs: 10_000 })) {
       readonly #clock: Clock;
       #received = () => {};
       constructor(options: NodeOptions) {
-        super({ ...options, inputGraceMs: 10_000 });
+        super(options);
         this.#clock = options.clock!;
       }
       override connect({ send, caughtUp }: Transport): void {
@@ -396,29 +395,31 @@ Deno.test("nothing-leaks: finds an abort listener that is not removed", async ()
   assertEquals(await firstViolation({ setUp }), undefined);
   await assertBreaks("nothing-leaks", "a signal has 1 listeners although", {
     setUp,
-    nodeClass: class extends Node {
-      // deno-lint-ignore no-explicit-any
-      override rpc(dest: string, body: SendBody, ...rest: any[]): any {
-        rest[0].signal?.addEventListener("abort", () => {});
-        return super.rpc(dest, body, rest[0], rest[1]);
-      }
-    },
+    nodeClass: withTable((rpcs) => {
+      const start = rpcs.start.bind(rpcs);
+      rpcs.start = (dest, body, options, callback) => {
+        const { signal } = options;
+        const id = start(dest, body, options, (error, reply) => {
+          for (const listener of listeners) onAbort(signal, listener);
+          callback(error, reply);
+        });
+        const listeners = [
+          ...signal && sharedListenerOf(signal)?.callbacks || [],
+        ];
+        return id;
+      };
+    }),
   });
 });
 
 Deno.test("reported: finds wrong and missing calls of `onReap`", async () => {
   const reporting = (change: (report: ReapReport) => ReapReport | undefined) =>
-    class extends Node {
-      constructor(options: NodeOptions) {
-        super({
-          ...options,
-          onReap(report) {
-            const other = change(report);
-            if (other) options.onReap!(other);
-          },
-        });
-      }
-    } as typeof Node;
+    withOptions(({ onReap }) => ({
+      onReap(report) {
+        const other = change(report);
+        if (other) onReap!(other);
+      },
+    }));
   for (
     const [text, change] of [
       ["`onReap` got ", (report: ReapReport) => ({
@@ -475,15 +476,10 @@ Deno.test("failures-contained: finds failures that are not counted", () =>
 
 Deno.test("failures-contained: finds errors of callbacks that the node doesn't catch", async () => {
   const raw = (deliver: (fn: () => void) => void) =>
-    class extends Node {
-      // deno-lint-ignore no-explicit-any
-      override rpc(dest: string, body: SendBody, ...rest: any[]): any {
-        const callback: RpcCallback = (error, reply) => {
-          deliver(() => rest[0](error, reply));
-        };
-        return super.rpc(dest, body, callback, rest[1]);
-      }
-    };
+    withRpc((callback, options) => [
+      (error, reply) => deliver(() => callback(error, reply)),
+      options,
+    ]);
   let thrown: unknown;
   const keep = (fn: () => void) => {
     try {
@@ -512,6 +508,25 @@ Deno.test("failures-contained: finds errors of callbacks that the node doesn't c
     }),
   });
 });
+
+Deno.test("a broken invariant is a bug in Gyre, and leaves the run undecided", async () => {
+  const { outcome, reasons } = await new Simulation({
+    seed: 1,
+    setUp: callbacks,
+    workload: callbacksWorkload,
+    nodeClass: withClock((clock) => clock.setTimer = () => () => {}),
+  }).run();
+  assertEquals(outcome, "undecided");
+  assertStringIncludes(reasons.join(), "a bug in Gyre, not in your node");
+});
+
+Deno.test("exactly-once: finds an RPC that is long overdue at the end", () =>
+  assertBreaks("exactly-once", "never ended", {
+    nodeClass: withRpc((callback, options) => [callback, {
+      ...options,
+      timeoutMs: 1e9,
+    }]),
+  }));
 
 Deno.test("a custom check runs after each step of a node", async () => {
   const violation = await firstViolation({

@@ -42,11 +42,13 @@ export class PlayedProcess {
       countRareEvent: (event) => this.#events.push(event),
       reportViolation: (invariant, text) =>
         this.#events.push(`${invariant}: ${text}`),
+      reportMistake: (check, text) => this.#events.push(`${check}: ${text}`),
     }, {
       maxPending: 100,
       reapIntervalMs: 0,
       inputGraceMs: 0,
       firstMsgId: 1,
+      reportsReaps: true,
       inputCheckMs: 0,
       ...limits,
     });

@@ -1,7 +1,7 @@
 /** The model of a node's RPCs, driven step by step. */
 import { assertEquals, assertThrows } from "@std/assert";
 import type { Body } from "../../../lib/core/rpc/message.ts";
-import { recordAddedListeners } from "../../../lib/util/abort_listeners.ts";
+import { onAbort } from "../../../lib/util/on_abort.ts";
 import { RpcError } from "../../../lib/util/errors.ts";
 import { PlayedProcess } from "./oracle.ts";
 
@@ -72,7 +72,7 @@ Deno.test("oracle: notes replies from the deadline on, and refuses one that is o
   process.expect(
     "reply past the deadline",
     "reply on the deadline",
-    "replies-checked: RPC 3 to n2 is settled by the reply to an earlier RPC with the same number: use another 'firstMsgId' after each restart",
+    "fresh-ids: RPC 3 to n2 is settled by the reply to an earlier RPC with the same number: use another 'firstMsgId' after each restart",
   );
 });
 
@@ -139,10 +139,8 @@ Deno.test("oracle: only a signal or closing may cancel an RPC", () => {
 Deno.test("oracle: a signal keeps no listener after its last RPC", () => {
   const process = new PlayedProcess();
   const { signal } = new AbortController();
-  recordAddedListeners(
-    signal,
-    () => signal.addEventListener("abort", () => {}),
-  );
+  onAbort(signal, () => {}); // other work
+  onAbort(signal, () => {});
   process.oracle.onClose();
   const last = process.send(3, 0, signal);
   process.timeOut(process.send(1, 0, signal));
@@ -219,15 +217,35 @@ Deno.test("oracle: at the end nothing is pending, and the node's counters are ri
     "nothing-leaks: the node still counts 1 pending RPCs at the end",
     "exactly-once: the node's counter 'reaped' is 1, not 0",
     "replies-checked: the node's counter 'late' is 1, not 0",
-    "bad-input: the node's counter 'invalid_lines' is 0, not 1",
+    "bad-input: 1 lines were invalid, but the node counted only 0",
     "failures-contained: 1 callbacks threw, but the node counted only 0 failures",
   );
+});
+
+Deno.test("oracle: at the end, an open node may have RPCs that need not have timed out", () => {
+  const limits = { reapIntervalMs: 1, inputGraceMs: 2, inputCheckMs: 4 };
+  const process = new PlayedProcess(limits);
+  const endRun = () => process.endRun({ registered: 1, pending: 1 });
+  const neverEnded =
+    "exactly-once: the node still counts 1 pending RPCs at the end: RPC 1 to n2 never ended";
+  process.send(1, 10);
+  process.nowMs += 17;
+  endRun();
+  process.expect();
+  process.nowMs += 1;
+  endRun();
+  process.expect(neverEnded);
+  process.nowMs -= 18;
+  process.oracle.onClose();
+  endRun();
+  process.expect(neverEnded);
 });
 
 Deno.test("oracle: the counters of replies are compared only within 16,384 messages", () => {
   function endAfter(id: number): PlayedProcess {
     const process = new PlayedProcess();
     process.send(id);
+    process.nowMs += 11;
     process.endRun({ registered: 1, unknown: 1 });
     return process;
   }

@@ -42,11 +42,11 @@ function testSeed(
   });
 }
 
-testSeed("Raft with disks and short timeouts", "2caf353b4907b1a0", {
+testSeed("Raft with disks and short timeouts", "51ca54b75952d9a3", {
   seed: 0,
   faults: ["crash", "duplication"],
 });
-testSeed("Raft without disturbances", "beaf86a7145f1ba2", {
+testSeed("Raft without disturbances", "889d6f168689a697", {
   seed: 18,
   faults: ["crash"],
 });

@@ -190,7 +190,7 @@ Deno.test("reusing message ids after a restart is a violation if an old reply se
     ...ASKS_AND_CRASHES,
     nodeOptions: { firstMsgId: 0 },
   });
-  assertEquals(violations[0]?.check, "replies-checked");
+  assertEquals(violations[0]?.check, "fresh-ids");
   assertStringIncludes(
     violations[0]!.text,
     "to n1 is settled by the reply to an earlier RPC with the same number: use another 'firstMsgId'",

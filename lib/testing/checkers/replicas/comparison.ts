@@ -1,11 +1,13 @@
-/** Compares the states of a simulation's replicas at equal indexes of the log. */
+/** Compares the results and states of a simulation's replicas at equal indexes of the log. */
 import type { AnyNode } from "../../../core/node/node.ts";
 import {
   clusterOf,
   type LoggedCommand,
+  machineOf,
   observeMachine,
   type SaveState,
 } from "../../../protocols/raft/inspection.ts";
+import type { Result } from "../../../protocols/raft/sessions.ts";
 import { describeError } from "../../../util/describe_error.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import {
@@ -15,14 +17,21 @@ import {
 } from "../../../util/json_difference.ts";
 import { mistakeLoggerOf } from "../../../util/mistakes.ts";
 import { plural } from "../../../util/plural.ts";
-import type { Finding } from "../history.ts";
-import { MachineRecord } from "../snapshots/machine_record.ts";
+import type { Finding, Hint } from "../history.ts";
 import {
-  describeBadRestore,
-  describeDivergence,
+  type Call,
+  MachineRecord,
+  type Query,
+} from "../snapshots/machine_record.ts";
+import {
+  describeDisagreement,
   describeFailure,
+  describeHarmlessDivergence,
+  type Disagreement,
+  type Divergence,
   type Moment,
 } from "./divergence.ts";
+import { isReordering, isSameResult } from "./results.ts";
 
 /** The name of the check that diverged replicas fail. */
 export const REPLICAS_CHECK = "replicas-agree";
@@ -45,18 +54,19 @@ interface ObservedReplica {
   lastEntry: Entry | undefined;
 }
 
-/** A replica's state at one moment. */
-interface State {
+/** A replica's state at one moment, or its result for one call. */
+interface Sample {
   nodeId: string;
   json: string;
-  /** Whether the state stems from a snapshot. */
+  /** Whether the replica's state stems from a snapshot. */
   isRestored: boolean;
 }
 
 /** The facts about one command of the log, from the replica that applied it first. */
 interface Entry {
+  result?: Sample;
   /** The states around the command; `undefined` if the command is skipped. */
-  states?: { before: State | undefined; after: State | undefined };
+  states?: { before: Sample | undefined; after: Sample | undefined };
   /** The number of skipped commands that directly precede this one. */
   skippedCount: number;
 }
@@ -65,12 +75,14 @@ interface Entry {
 type Report = (text: string, nodeIds: readonly string[]) => void;
 
 /**
- * Compares each replica's state before and after a command with that of the first
- * replica to apply the command. A restarted node that replays its journal is
- * compared too. Only the first difference is reported.
+ * Compares each replica with the first one to apply the same command. A restarted
+ * node that replays its journal is compared too.
  *
- * Results are not compared. A caller sees the result of only one replica, so
- * they may differ without harm.
+ * Only different results fail the check. Different states prove nothing, because a
+ * snapshot may have a label, or list its items in any order. So the first
+ * difference of states either explains a later failure, or becomes a hint.
+ *
+ * Promise: Replicas that have applied the same commands give the same results. Source: docs/reference/replica.md#the-state-machine
  */
 export class ReplicaComparison {
   /** The calls of the machines, for the check of `save` and `restore`. */
@@ -82,6 +94,9 @@ export class ReplicaComparison {
   #newestEntry: Entry | undefined;
   #budgetChars = INITIAL_BUDGET_CHARS;
   #hasReported = false;
+  #firstDivergence: Divergence | undefined;
+  /** The first query that replicas have answered differently at the end. */
+  #finalDisagreement: Disagreement | undefined;
 
   constructor(report: Report) {
     this.#report = (text, nodeIds) => {
@@ -103,8 +118,7 @@ export class ReplicaComparison {
       this.#replicas.set(node, replica);
       return {
         observeApply: (logged, apply) => this.#onApply(replica, logged, apply),
-        observeRestore: (state, restore) =>
-          this.#onRestore(replica, state, restore),
+        observeRestore: (restore) => this.#onRestore(replica, restore),
         onRead: (query) => this.record.addQuery(query),
         onFailure: (method, error) => {
           const { nodeId } = node;
@@ -114,20 +128,52 @@ export class ReplicaComparison {
     });
   }
 
-  /** Compares the running replicas that have applied the same commands. */
+  /**
+   * Compares the running replicas that have applied the same commands. Only a leader
+   * answers queries during a run, so all replicas now get the run's queries.
+   */
   compareAtEnd(nodes: Iterable<AnyNode>): void {
-    const firstStates = new Map<Entry, State | undefined>();
+    const probes = this.record.listProbes();
+    const firstReplicas = new Map<Entry, ObservedReplica>();
     for (const node of nodes) {
       const replica = this.#replicas.get(node);
       if (replica?.lastEntry === undefined) continue;
-      const state = this.#save(replica);
-      const first = getOrInsert(firstStates, replica.lastEntry, () => state);
-      this.#compare(first, state, {
+      const first = getOrInsert(
+        firstReplicas,
+        replica.lastEntry,
+        () => replica,
+      );
+      if (first === replica) continue;
+      this.#compareStates(this.#save(first), this.#save(replica), {
         kind: "between-commands",
         next: undefined,
         skippedCount: countSkippedUpTo(replica.lastEntry),
       });
+      for (const probe of probes) {
+        this.#finalDisagreement ??= findDisagreement(
+          probe,
+          ask(first, probe),
+          ask(replica, probe),
+        );
+      }
     }
+  }
+
+  /** Returns the failure that `compareAtEnd` has found, if there is one. */
+  describeFinalFailure(): Finding | undefined {
+    const disagreement = this.#finalDisagreement;
+    if (disagreement === undefined) return undefined;
+    const text = describeDisagreement(disagreement, this.#firstDivergence);
+    const nodes = disagreement.nodeIds;
+    return { check: REPLICAS_CHECK, outcome: "fail", text, nodes };
+  }
+
+  /** Describes the first difference of states, unless the check has failed. */
+  describeHint(): Hint | undefined {
+    const hasFailed = this.#hasReported || this.#finalDisagreement;
+    if (hasFailed || this.#firstDivergence === undefined) return undefined;
+    const text = describeHarmlessDivergence(this.#firstDivergence);
+    return { check: REPLICAS_CHECK, text };
   }
 
   /** Says how many commands the comparison has left out, if there were any. */
@@ -143,31 +189,46 @@ export class ReplicaComparison {
     return [{ check: REPLICAS_CHECK, outcome: "pass", text }];
   }
 
-  #onApply<T>(
+  #onApply(
     replica: ObservedReplica,
     logged: LoggedCommand,
-    apply: () => T,
-  ): T {
+    apply: () => Result,
+  ): Result {
     const key = `${clusterOf(replica.node)} ${logged.term} ${logged.index}`;
     const entry = getOrInsert(this.#entries, key, () => this.#newEntry());
     replica.lastEntry = entry;
-    const isFirst = !this.record.hasCommands;
+    const result = this.#applyAndCompareStates(replica, entry, logged, apply);
     this.record.addCommand(logged);
-    const { states, skippedCount } = entry;
-    if (states === undefined) return apply();
+    const sample = toSample(replica, JSON.stringify(result));
+    entry.result ??= sample;
+    const call: Call = { method: "apply", logged };
+    const disagreement = findDisagreement(call, entry.result, sample);
+    if (disagreement !== undefined) {
+      const text = describeDisagreement(disagreement, this.#firstDivergence);
+      this.#report(text, disagreement.nodeIds);
+    }
+    return result;
+  }
 
+  #applyAndCompareStates(
+    replica: ObservedReplica,
+    { states, skippedCount }: Entry,
+    logged: LoggedCommand,
+    apply: () => Result,
+  ): Result {
+    if (states === undefined) return apply();
     const before = this.#save(replica);
-    if (isFirst) this.record.initialState = before?.json;
+    if (!this.record.hasCommands) this.record.initialState = before?.json;
     const result = apply();
     const after = this.#save(replica);
     states.before ??= before;
     states.after ??= after;
-    this.#compare(states.before, before, {
+    this.#compareStates(states.before, before, {
       kind: "between-commands",
       next: logged,
       skippedCount,
     });
-    this.#compare(states.after, after, { kind: "after-command", logged });
+    this.#compareStates(states.after, after, { kind: "after-command", logged });
     return result;
   }
 
@@ -185,30 +246,20 @@ export class ReplicaComparison {
     return this.#newestEntry;
   }
 
-  #onRestore(
-    replica: ObservedReplica,
-    snapshotState: unknown,
-    restore: () => void,
-  ): void {
-    const json = JSON.stringify(snapshotState) ?? "null";
+  #onRestore(replica: ObservedReplica, restore: () => void): void {
     this.record.hasRestored = true;
     restore();
     replica.isRestored = true;
     replica.lastEntry = undefined;
-    const restored = this.#save(replica);
-    if (restored === undefined) return;
-    const difference = findDifference({ ...restored, json }, restored);
-    if (difference === undefined) return;
-    const { nodeId } = restored;
-    this.#report(describeBadRestore(nodeId, difference), [nodeId]);
   }
 
   /** Returns a replica's state; `undefined` if its `save` is missing or faulty. */
-  #save({ node, saveState, isRestored }: ObservedReplica): State | undefined {
+  #save(replica: ObservedReplica): Sample | undefined {
+    const { node, saveState } = replica;
     try {
       const json = saveState() ?? "null";
       this.#budgetChars -= json.length;
-      return { nodeId: node.nodeId, json, isRestored };
+      return toSample(replica, json);
     } catch (error) {
       const problem = "the replicas' states can't be compared, as 'save' fails";
       mistakeLoggerOf(node).warn(
@@ -219,17 +270,47 @@ export class ReplicaComparison {
     }
   }
 
-  #compare(
-    first: State | undefined,
-    state: State | undefined,
+  #compareStates(
+    first: Sample | undefined,
+    state: Sample | undefined,
     moment: Moment,
   ): void {
-    if (first === undefined || state === undefined) return;
+    if (!first || !state || this.#firstDivergence) return;
     const difference = findDifference(first, state);
     if (difference === undefined) return;
     const nodeIds = [first.nodeId, state.nodeId] as const;
-    this.#report(describeDivergence(nodeIds, difference, moment), nodeIds);
+    this.#firstDivergence = { nodeIds, difference, moment };
   }
+}
+
+function toSample({ node, isRestored }: ObservedReplica, json: string): Sample {
+  return { nodeId: node.nodeId, json, isRestored };
+}
+
+function ask(replica: ObservedReplica, { query }: Query): Sample {
+  const result = machineOf(replica.node)?.read(query);
+  return toSample(replica, JSON.stringify(result));
+}
+
+/** After a snapshot, another order is left to the check `snapshots`, which can judge it. */
+function findDisagreement(
+  call: Call,
+  one: Sample,
+  other: Sample,
+): Disagreement | undefined {
+  if (one.json === other.json) return undefined;
+  const results = [parseResult(one), parseResult(other)] as const;
+  if (isSameResult(...results)) return undefined;
+  const restored = [one, other].find(({ isRestored }) => isRestored);
+  if (restored && isReordering(...results)) return undefined;
+  const nodeIds = [one.nodeId, other.nodeId] as const;
+  return { nodeIds, call, results, restoredNodeId: restored?.nodeId };
+}
+
+function parseResult({ json }: Sample): Result {
+  // JSON omits a value that is `undefined`.
+  const result = JSON.parse(json);
+  return "code" in result ? result : { value: result.value };
 }
 
 /** Counts the skipped commands since the last compared one, including this command. */
@@ -241,7 +322,10 @@ function countSkippedUpTo({ states, skippedCount }: Entry): number {
  * Finds a difference between two states. A correct `restore` may rebuild a `Map`, a
  * `Set` or a heap in another order, so order doesn't count after a snapshot.
  */
-function findDifference(one: State, other: State): JsonDifference | undefined {
+function findDifference(
+  one: Sample,
+  other: Sample,
+): JsonDifference | undefined {
   if (one.json === other.json) return undefined;
   const a: unknown = JSON.parse(one.json);
   const b: unknown = JSON.parse(other.json);

@@ -1,6 +1,6 @@
 /** Finds a call whose result depends on how a machine has reached its state. */
 import type { Result } from "../../../protocols/raft/sessions.ts";
-import { isEqualInAnyOrder } from "../../../util/json_difference.ts";
+import { isReordering, isSameResult } from "../replicas/results.ts";
 import type { Call } from "./machine_record.ts";
 import type { OrderJudge } from "./order_judge.ts";
 import type { SpareMachine } from "./spare_machine.ts";
@@ -76,8 +76,7 @@ export class Experiment {
       const expected = this.#expected[index];
       const actual = results[index];
       if (!expected || !actual || isSame(expected, actual)) continue;
-      // A correct `restore` may rebuild a `Map`, a `Set` or a heap in another order.
-      const isInOrder = isEqualInAnyOrder(essence(expected), essence(actual));
+      const isInOrder = isReordering(expected, actual);
       const found = isInOrder ? reorderings : differences;
       found.set(index, { call, expected, actual, isInOrder });
     }
@@ -94,12 +93,5 @@ export class Experiment {
 }
 
 function isSame(one: Result, other: Result | undefined): boolean {
-  return other !== undefined &&
-    JSON.stringify(essence(one)) === JSON.stringify(essence(other));
-}
-
-/** Leaves out the text of an error, which may list a state's items in any order. */
-function essence(result: Result): object {
-  if ("value" in result) return { value: result.value ?? null };
-  return { code: result.code, details: result.details ?? null };
+  return other !== undefined && isSameResult(one, other);
 }

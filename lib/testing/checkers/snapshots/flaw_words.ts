@@ -1,14 +1,12 @@
 /** Describes a flaw of `save` or `restore`, with the facts that prove it. */
-import type { Result } from "../../../protocols/raft/sessions.ts";
-import {
-  findJsonDifference,
-  type JsonDifference,
-} from "../../../util/json_difference.ts";
 import { plural } from "../../../util/plural.ts";
-import { describeValue, RULE_OF_RESTORE } from "../replicas/divergence.ts";
+import {
+  describeResults,
+  describeValue,
+  RULE_OF_RESTORE,
+} from "../replicas/divergence.ts";
 import type { Difference } from "./experiment.ts";
-import type { Call } from "./machine_record.ts";
-import type { Flaw, Restoration } from "./trial.ts";
+import type { Doubt, Flaw, Restoration } from "./trial.ts";
 
 const RULE_OF_ROUND_TRIP =
   "'save' must return the whole state as JSON, and 'restore' must rebuild all of it, with the same types";
@@ -39,18 +37,20 @@ export function describeFlaw(flaw: Flaw): string {
   }
 }
 
+/** Describes a change of the saved state that has changed no result. */
+export function describeDoubt(doubt: Doubt): string {
+  return `a snapshot changes what 'save' returns. ${
+    describeEffect(doubt)
+  }. No result differed, so this may be harmless, like a label or a cache. ${RULE_OF_ROUND_TRIP}`;
+}
+
 function firstCommands({ commandCount }: { commandCount: number }): string {
   return commandCount === 1
     ? "the run's first command"
     : `the run's first ${commandCount} commands`;
 }
 
-function describeEffect(
-  { restoration, difference }: {
-    restoration: Restoration;
-    difference: Difference;
-  },
-): string {
+function describeEffect({ restoration, difference }: Doubt): string {
   const change = describeChange(difference, "the snapshot");
   return `${describeRestoration(restoration)}. ${change}`;
 }
@@ -70,32 +70,13 @@ function describeChange(
   { call, expected, actual, isInOrder }: Difference,
   cause: string,
 ): string {
-  const place = isInOrder ? undefined : findPlace(actual, expected);
-  const subject = describeCall(call) + (place?.path ?? "");
-  const [after, without] = place?.path
-    ? place.values.map((value) => `is ${describeValue(value)}`)
-    : [actual, expected].map(describeResult);
+  const { subject, outcomes: [after, without] } = describeResults(
+    call,
+    [actual, expected],
+    isInOrder,
+  );
   const change = `Then ${subject} ${after}; without ${cause}, it ${without}`;
   return isInOrder
     ? `${change}. The workload's check rejects the new order`
     : change;
-}
-
-function findPlace(one: Result, other: Result): JsonDifference | undefined {
-  if (!("value" in one && "value" in other)) return undefined;
-  return findJsonDifference(one.value, other.value);
-}
-
-function describeCall(call: Call): string {
-  if (call.method === "save") return "save()";
-  const input = call.method === "read" ? call.query : call.logged.command;
-  return `${call.method}(${describeValue(input)})`;
-}
-
-function describeResult(result: Result): string {
-  if ("value" in result) return `returns ${describeValue(result.value)}`;
-  const { code, text, details } = result;
-  return `fails with error ${code} ${
-    describeValue(details ? { text, ...details } : text)
-  }`;
 }

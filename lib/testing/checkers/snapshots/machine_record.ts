@@ -1,13 +1,23 @@
 /** Records the calls that the state machines of a simulation get. */
 import type { LoggedCommand } from "../../../protocols/raft/inspection.ts";
+import { canonical } from "../../../util/canonical.ts";
+
+/** The number of different queries that reveal a machine's state. */
+const MAX_PROBES = 30;
 
 /** Later calls are left out, to bound the time that repeating them takes. */
 const MAX_CALLS = 2000;
 
+/** A call of a state machine's `read`. */
+export interface Query {
+  method: "read";
+  query: unknown;
+}
+
 /** A call of a state machine's method. */
 export type Call =
   | { method: "apply"; logged: LoggedCommand }
-  | { method: "read"; query: unknown }
+  | Query
   | { method: "save" };
 
 /** The commands and queries of a run, in an order in which one machine could get them. */
@@ -41,7 +51,20 @@ export class MachineRecord {
     if (this.hasCommands) this.#add({ method: "read", query });
   }
 
+  /** Returns the run's different queries, or some of them if there are many. */
+  listProbes(): Query[] {
+    const queries = this.calls.filter((call) => call.method === "read");
+    const distinct = new Map(queries.map((call) => [canonical(call), call]));
+    return pickEvenly([...distinct.values()], MAX_PROBES);
+  }
+
   #add(call: Call): void {
     if (this.calls.length < MAX_CALLS) this.calls.push(call);
   }
+}
+
+/** Returns up to `count` items at equal distances, including the last one. */
+export function pickEvenly<T>(items: readonly T[], count: number): T[] {
+  const partOf = (index: number) => Math.floor(index * count / items.length);
+  return items.filter((_, index) => partOf(index + 1) > partOf(index));
 }

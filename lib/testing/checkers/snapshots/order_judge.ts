@@ -1,9 +1,9 @@
 /**
- * Decides whether the order of a list in a machine's answer matters. It does for a
+ * Decides whether the order of a list or a text in a machine's answer matters. It does for a
  * log, but not for a set, and only the workload's checker knows which it is.
  */
 import { isObject } from "../../../util/is_object.ts";
-import { isEqualInAnyOrder } from "../../../util/json_difference.ts";
+import { mayBeReordered } from "../../../util/json_difference.ts";
 import type { Finding, HistoryEntry } from "../history.ts";
 
 /** A check may be slow, so a run gets only this many further ones. */
@@ -54,15 +54,16 @@ export class OrderJudge {
   }
 }
 
-/** Returns the JSON of the first list that has another order in `b` than in `a`. */
+/** Returns the JSON of the first list or text that has another order in `b` than in `a`. */
 function findReorderedList(
   a: unknown,
   b: unknown,
 ): [inA: string, inB: string] | undefined {
   const areLists = Array.isArray(a) && Array.isArray(b);
-  if (areLists && a.some((item, i) => !isEqualInAnyOrder(item, b[i]))) {
-    return [JSON.stringify(a), JSON.stringify(b)];
-  }
+  const isReordered = areLists
+    ? a.some((item, i) => !mayBeReordered(item, b[i]))
+    : typeof a === "string" && a !== b;
+  if (isReordered) return [JSON.stringify(a), JSON.stringify(b)];
   if (!areLists && !(isObject(a) && isObject(b))) return undefined;
   for (const [key, part] of Object.entries(a)) {
     const lists = findReorderedList(part, Reflect.get(b, key));

@@ -81,7 +81,7 @@ export function stateIn(snapshot: string): unknown {
 function throwFailures(node: AnyNode): void {
   observeMachine(node, () => ({
     observeApply: (_logged, apply) => apply(),
-    observeRestore: (_state, restore) => restore(),
+    observeRestore: (restore) => restore(),
     onRead() {},
     onFailure(method, error) {
       throw new MethodFailure(method, error);

@@ -5,19 +5,18 @@
  * Spare machines get the same calls, except that some skip commands and restore a
  * snapshot instead. The snapshot is then the only possible cause of a difference.
  * As on a real node, it is never older than the state that it replaces.
+ *
+ * Only the results of `apply` and `read` prove a flaw. A snapshot may have parts that
+ * are no state, such as a label, so what `save` returns only raises a doubt.
  */
-import { canonical } from "../../../util/canonical.ts";
-import { isEqualInAnyOrder } from "../../../util/json_difference.ts";
 import { type Difference, Experiment, type Preparation } from "./experiment.ts";
-import type { Call } from "./machine_record.ts";
+import { type Call, type MachineRecord, pickEvenly } from "./machine_record.ts";
 import type { OrderJudge } from "./order_judge.ts";
 import { MethodFailure, type SpareMachine, stateIn } from "./spare_machine.ts";
 
 /** The number of snapshots, which are spread evenly over the commands. */
 const SNAPSHOT_COUNT = 4;
-/** The number of different queries that a machine answers right after a snapshot. */
-const MAX_PROBES = 30;
-/** The number of the run's calls that a machine gets after those queries. */
+/** The number of the run's calls that a machine gets after a snapshot. */
 const MAX_LATER_CALLS = 100;
 
 const SAVE: Call = { method: "save" };
@@ -41,8 +40,16 @@ export type Flaw =
   /** Either method may be at fault. */
   | { kind: "round-trip"; restoration: Restoration; difference: Difference };
 
+/** A difference that a snapshot has caused. */
+export interface Doubt {
+  restoration: Restoration;
+  difference: Difference;
+}
+
 /** The experiments on the calls of one run. */
 export class SnapshotTrial {
+  /** The first snapshot that has changed only what `save` returns. `findFlaw` sets it. */
+  doubt: Doubt | undefined;
   readonly #calls: readonly Call[];
   readonly #commands: readonly Call[];
   /** Different queries of the run. */
@@ -51,15 +58,13 @@ export class SnapshotTrial {
   readonly #orderJudge: OrderJudge;
 
   constructor(
-    calls: readonly Call[],
+    record: MachineRecord,
     createMachine: Preparation,
     orderJudge: OrderJudge,
   ) {
-    this.#calls = calls;
-    this.#commands = calls.filter(({ method }) => method === "apply");
-    const queries = calls.filter(({ method }) => method === "read");
-    const distinct = new Map(queries.map((call) => [canonical(call), call]));
-    this.#probes = pickEvenly([...distinct.values()], MAX_PROBES);
+    this.#calls = record.calls;
+    this.#commands = record.calls.filter(({ method }) => method === "apply");
+    this.#probes = record.listProbes();
     this.#createMachine = createMachine;
     this.#orderJudge = orderJudge;
   }
@@ -88,15 +93,22 @@ export class SnapshotTrial {
       const difference = this.#findChangeBySave(commandCount, laterCalls);
       if (difference) return { kind: "save-changes", commandCount, difference };
 
-      const experiment = new Experiment(
-        [SAVE, ...laterCalls],
-        () => this.#afterCommands(commandCount),
-        this.#orderJudge,
-      );
+      const experimentWith = (calls: readonly Call[]) =>
+        new Experiment(
+          calls,
+          () => this.#afterCommands(commandCount),
+          this.#orderJudge,
+        );
+      const onResults = experimentWith(laterCalls);
+      const onStates = experimentWith([SAVE, ...laterCalls, SAVE]);
       for (const appliedCount of new Set([0, laggingCount])) {
         restoration = { commandCount, appliedCount, state };
-        const flaw = this.#testRestore(experiment, restoration);
-        if (flaw !== undefined) return flaw;
+        const proof = this.#testRestore(onResults, restoration);
+        if (proof !== undefined) {
+          const keeps = this.#dependsOnOldState(restoration, laterCalls);
+          return { kind: keeps ? "restore-keeps" : "round-trip", ...proof };
+        }
+        this.doubt ??= this.#testRestore(onStates, restoration);
       }
       return undefined;
     } catch (failure) {
@@ -124,7 +136,7 @@ export class SnapshotTrial {
   #testRestore(
     experiment: Experiment,
     restoration: Restoration,
-  ): Flaw | undefined {
+  ): Doubt | undefined {
     const { commandCount, appliedCount } = restoration;
     // If the queries of a lagging machine change its later results, the fault is
     // in `read` or `apply`, and shows without a snapshot, too.
@@ -137,25 +149,26 @@ export class SnapshotTrial {
       () => this.#restored(commandCount, appliedCount),
       catchUpWithLog,
     );
-    if (difference === undefined) return undefined;
-    const keeps = this.#dependsOnOldState(restoration);
-    const kind = keeps ? "restore-keeps" : "round-trip";
-    return { kind, restoration, difference };
+    return difference ? { restoration, difference } : undefined;
   }
 
-  /** Whether one snapshot leads to different saved states on different machines. */
-  #dependsOnOldState({ commandCount, appliedCount }: Restoration): boolean {
-    const snapshot = this.#afterCommands(commandCount).save();
-    const stateAfter = (count: number) => {
-      const machine = this.#afterCommands(count);
-      machine.restore(snapshot);
-      return machine.readState();
-    };
-    const state = stateAfter(appliedCount);
-    return isEqualInAnyOrder(state, stateAfter(appliedCount)) &&
-      [0, commandCount].some((count) =>
-        !isEqualInAnyOrder(state, stateAfter(count))
-      );
+  /**
+   * Whether one snapshot leads to different states on different machines. Saved
+   * states alone may differ by a label, and results alone by what `save` omits.
+   */
+  #dependsOnOldState(
+    { commandCount, appliedCount }: Restoration,
+    laterCalls: readonly Call[],
+  ): boolean {
+    const restoredAfter = (count: number) => () =>
+      this.#restored(commandCount, count);
+    const control = restoredAfter(appliedCount);
+    const differ = (calls: readonly Call[], count: number) =>
+      new Experiment(calls, control, this.#orderJudge)
+        .findDifference(restoredAfter(count)) !== undefined;
+    return [0, commandCount].some((count) =>
+      differ([SAVE], count) && differ(laterCalls, count)
+    );
   }
 
   /** Returns the calls that reveal a machine's state after some commands. */
@@ -163,7 +176,7 @@ export class SnapshotTrial {
     const lastCommand = this.#commands[commandCount - 1];
     const start = this.#calls.findIndex((call) => call === lastCommand) + 1;
     const next = this.#calls.slice(start, start + MAX_LATER_CALLS);
-    return [...this.#probes, ...next, SAVE];
+    return [...this.#probes, ...next, ...this.#probes];
   }
 
   #afterCommands(count: number): SpareMachine {
@@ -185,10 +198,4 @@ export class SnapshotTrial {
     machine.restore(snapshot);
     return machine;
   }
-}
-
-/** Returns up to `count` items at equal distances, including the last one. */
-function pickEvenly<T>(items: readonly T[], count: number): T[] {
-  const partOf = (index: number) => Math.floor(index * count / items.length);
-  return items.filter((_, index) => partOf(index + 1) > partOf(index));
 }

@@ -1,7 +1,7 @@
 /** The interface through which a simulated node reports its actions. */
 import type { LogFacts } from "../../../core/node/log_facts.ts";
-import type { RpcOptions } from "../../../core/node/node.ts";
-import type { Body } from "../../../core/rpc/message.ts";
+import type { NodeOptions, RpcOptions } from "../../../core/node/node.ts";
+import type { Body, Message } from "../../../core/rpc/message.ts";
 import type { RpcError } from "../../../util/errors.ts";
 
 /** A request that a node has handled. */
@@ -28,41 +28,46 @@ export interface HandlerCall {
   owesReply(): boolean;
 }
 
-/** The way in which the sender of an RPC gets the result. */
-export type RpcStyle = "callback" | "promise";
+/** Receives the further events of an RPC that is in its node's table. */
+export interface RpcTracker {
+  /** Called when the request has been sent. */
+  onSent(): void;
+  /** Called instead of both other methods if sending the request has failed. */
+  onWithdrawn(): void;
+  /** Called right before the RPC's callback runs, or its promise settles. */
+  onEnd(error: RpcError | undefined, reply: Body | undefined): void;
+}
 
-/**
- * Receives the result of an RPC. Returns `true` if the RPC's callback must
- * throw, as an injected fault.
- */
-export type RpcEndListener = (
-  error: RpcError | undefined,
-  reply: Body | undefined,
-) => boolean;
+/** Receives the events of a node's table of callbacks. */
+export interface RpcObserver {
+  /** Called when an RPC has entered the table, before its request is sent. */
+  onRpcRegistered(id: number, dest: string, options: RpcOptions): RpcTracker;
+  /** Called when an RPC has failed before it could enter the table. */
+  onRpcRefused(error: unknown): void;
+  /** Called before the node looks for the RPC that a reply belongs to. */
+  onReply(reply: Message): void;
+}
 
 /** Receives the actions of a simulated node. */
-export interface NodeObserver {
+export interface NodeObserver extends RpcObserver {
   /** The number of times that the node's process has started. */
   readonly incarnation: number;
   /** Structured data about the node's next log line. The node sets it. */
   logFacts: LogFacts | undefined;
   /**
+   * Called when the node is created.
+   *
+   * @param options The node's options, which a subclass may have changed.
+   * @param reportsReaps Whether they still have the simulator's `onReap`.
+   */
+  onStart(options: NodeOptions, reportsReaps: boolean): void;
+  /**
    * Called before an RPC passes through a `send` method that the user has
    * overridden.
    */
   onSendThroughOverride(): void;
-  /**
-   * Called when the node has sent an RPC. Returns the listener that the node
-   * must call when the RPC ends.
-   */
-  onRpcSent(
-    msgId: number,
-    dest: string,
-    options: RpcOptions,
-    style: RpcStyle,
-  ): RpcEndListener;
-  /** Called when sending an RPC with a callback has thrown. */
-  onRpcRefused(error: unknown): void;
+  /** Decides whether an injected fault makes the RPC callback that is due throw. */
+  shouldCallbackThrow(): boolean;
   /**
    * Called when the node has queued microtasks that the simulation must wait
    * for.
@@ -101,6 +106,25 @@ export interface NodeObserver {
   /** Called when the node is closing. */
   onClose(): void;
 }
+
+/** Ignores a node whose process has restarted. Shared state may still make it act. */
+export const DEAF_OBSERVER: NodeObserver = {
+  incarnation: 0,
+  logFacts: undefined,
+  onStart() {},
+  onSendThroughOverride() {},
+  onRpcRegistered: () => ({ onSent() {}, onWithdrawn() {}, onEnd() {} }),
+  onRpcRefused() {},
+  onReply() {},
+  shouldCallbackThrow: () => false,
+  continueTurn() {},
+  trackResult() {},
+  onRequestHandled() {},
+  onTimerAdded() {},
+  onTimerRemoved() {},
+  admitUserTimer: () => false,
+  onClose() {},
+};
 
 /** The method of the node that has set a timer. */
 export type TimerKind = "every" | "after";

@@ -59,6 +59,8 @@ export interface ProcessWorld extends ObserverWorld, Scheduler {
 export interface ProcessOptions extends Omit<ObserverOptions, "usesPipes"> {
   /** The node's id. */
   id: string;
+  /** The node's options. */
+  nodeOptions: NodeOptions;
   /** Creates the node. Called at each start. */
   create: (options: NodeOptions, observer: NodeObserver) => AnyNode;
   /** Options for simulated pipes; `undefined` to pass whole lines instead. */
@@ -126,7 +128,6 @@ export class NodeProcess implements ObservedProcess {
     this.id = options.id;
     this.clock = new ProcessClock(() => world.nowUs());
     this.#observer = new ProcessObserver(world, this, {
-      nodeOptions: options.nodeOptions,
       random: options.random,
       usesPipes: options.bytes !== undefined,
     });
@@ -215,7 +216,6 @@ export class NodeProcess implements ObservedProcess {
     if (this.losesDisk) this.journal.wipe();
     this.losesDisk = false;
     const firstMsgId = this.#options.firstMsgId();
-    this.#observer.onStart(firstMsgId);
     this.timers = new ProcessTimers();
     this.#getUserData = undefined;
     this.#lineIo.abandonWait();

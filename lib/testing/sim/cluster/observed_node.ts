@@ -7,23 +7,20 @@ import type {
   Node,
   NodeOptions,
   ReplyBody,
-  RpcOptions,
-  SendBody,
 } from "../../../core/node/node.ts";
 import { overridesSend } from "../../../core/node/node.ts";
 import { FORMS } from "../../../core/node/call_forms.ts";
-import { isValidRpcCall, repairRpc } from "../../../core/node/rpc_forms.ts";
-import { latestRpcIdOf } from "../../../core/node/hooks.ts";
+import { rpcPartsOf } from "../../../core/node/hooks.ts";
 import type { RpcCallback } from "../../../core/rpc/pending_rpcs.ts";
 import type { LogFacts } from "../../../core/node/log_facts.ts";
 import type { BodyIds } from "../../../core/node/protocol.ts";
-import { recordAddedListeners } from "../../../util/abort_listeners.ts";
 import { applyMiddleware } from "./middleware.ts";
-import type {
-  HandledRequest,
-  NodeObserver,
-  RpcEndListener,
+import {
+  DEAF_OBSERVER,
+  type HandledRequest,
+  type NodeObserver,
 } from "./node_observer.ts";
+import { observeRpcs } from "./observe_rpcs.ts";
 
 /** A request of any type, with the fields that a reply depends on. */
 type AnyRequest = Message<{ type: string } & BodyIds>;
@@ -50,7 +47,7 @@ class PlannedError extends Error {
 /**
  * Creates a subclass whose nodes report their actions to an observer.
  *
- * The overrides validate their own arguments with `FORMS`. The base class can't
+ * Most overrides validate their own arguments with `FORMS`. The base class can't
  * do that, because it receives wrappers instead of the user's functions.
  *
  * @param Base The class of the nodes to observe.
@@ -59,7 +56,8 @@ export function createObservedClass(
   Base: typeof Node,
 ): new (options: NodeOptions, observer: NodeObserver) => Node {
   return class ObservedNode extends Base {
-    readonly #observer: NodeObserver;
+    readonly #processObserver: NodeObserver;
+    readonly #incarnation: number;
     /**
      * Set when a callback throws an injected error, so that the resulting log
      * line is not blamed on the user's code.
@@ -67,10 +65,26 @@ export function createObservedClass(
     #hasThrownInjectedError = false;
     /** The requests that were passed to `reply`. */
     readonly #answered: WeakSet<object> = new WeakSet();
+    /** Whether the latest call of `rpc` had a callback, or else returns a promise. */
+    #hasRpcCallback = false;
 
     constructor(options: NodeOptions, observer: NodeObserver) {
       super(options);
-      this.#observer = observer;
+      this.#processObserver = observer;
+      this.#incarnation = observer.incarnation;
+      const parts = rpcPartsOf(this);
+      observer.onStart(parts.options, parts.options.onReap === options.onReap);
+      observeRpcs(parts, () => this.#observer, (dest, callback) => {
+        if (overridesSend(this)) this.#observer.onSendThroughOverride();
+        return this.#hasRpcCallback
+          ? this.#observeCallback(dest, callback)
+          : this.#observePromise(callback);
+      });
+    }
+
+    get #observer(): NodeObserver {
+      const isCurrent = this.#processObserver.incarnation === this.#incarnation;
+      return isCurrent ? this.#processObserver : DEAF_OBSERVER;
     }
 
     /**
@@ -81,7 +95,7 @@ export function createObservedClass(
      */
     override get isRestarted(): boolean {
       if (this.startsIndependently) return super.isRestarted;
-      return this.#observer.incarnation > 1;
+      return this.#incarnation > 1;
     }
 
     override get isToldOfRestarts(): boolean {
@@ -195,89 +209,25 @@ export function createObservedClass(
       return false;
     }
 
-    override rpc<R = Body>(
-      dest: string,
-      body: SendBody,
-      options?: RpcOptions,
-    ): Promise<R & Body>;
-    override rpc<R = Body>(
-      dest: string,
-      body: SendBody,
-      callback: RpcCallback<R & Body>,
-      options?: RpcOptions,
-    ): number;
-    override rpc<R = Body>(
-      dest: string,
-      body: SendBody,
-      callbackOrOptions?: RpcOptions | RpcCallback<R & Body>,
-      options?: RpcOptions,
-    ): Promise<R & Body> | number {
-      const isValidCall = isValidRpcCall(
-        arguments.length,
-        dest,
-        body,
-        callbackOrOptions,
-        options,
-      );
-      if (!isValidCall) {
-        // Throws, or warns and calls `rpc` again with corrected arguments. The
-        // cast restores the reply type `R`, which `repairRpc` doesn't know.
-        const { rpc } = ObservedNode.prototype;
-        return repairRpc(this, rpc, arguments) as Promise<R & Body> | number;
-      }
-      if (overridesSend(this)) this.#observer.onSendThroughOverride();
-      if (typeof callbackOrOptions !== "function") {
-        return this.#rpcWithPromise<R>(dest, body, callbackOrOptions ?? {});
-      }
-      return this.#rpcWithCallback(
-        dest,
-        body,
-        callbackOrOptions,
-        options ?? {},
-      );
+    // deno-lint-ignore no-explicit-any -- the base class has the overloads
+    override rpc(...args: any[]): any {
+      this.#hasRpcCallback = typeof args[2] === "function";
+      return Reflect.apply(super.rpc, this, args);
     }
 
-    #rpcWithPromise<R>(
-      dest: string,
-      body: SendBody,
-      options: RpcOptions,
-    ): Promise<R & Body> {
-      const observer = this.#observer;
-      // The promise reveals neither the RPC's id nor whether the RPC was sent, so
-      // compare the node's latest RPC id before and after the call.
-      const previousId = latestRpcIdOf(this);
-      const promise = recordAddedListeners(
-        options.signal,
-        () => super.rpc<R>(dest, body, options),
-      );
-      observer.continueTurn();
-      const id = latestRpcIdOf(this);
-      const wasRefused = id === undefined || id === previousId;
-      if (wasRefused) return promise;
-      // Errors are injected only into callbacks, so the listener's result is unused.
-      const onRpcEnd = observer.onRpcSent(id, dest, options, "promise");
-      return promise.then((reply) => {
-        observer.continueTurn();
-        onRpcEnd(undefined, reply);
-        return reply;
-      }, (error) => {
-        observer.continueTurn();
-        onRpcEnd(error, undefined);
-        throw error;
-      });
+    /** Makes the turns last until the reactions to an RPC's promise have run. */
+    #observePromise(settle: RpcCallback): RpcCallback {
+      this.#observer.continueTurn();
+      return (error, reply) => {
+        this.#observer.continueTurn();
+        return settle(error, reply);
+      };
     }
 
-    #rpcWithCallback<R>(
-      dest: string,
-      body: SendBody,
-      callback: RpcCallback<R & Body>,
-      options: RpcOptions,
-    ): number {
-      const observer = this.#observer;
-      // Replaced once the id is known. No callback runs before `rpc` has returned.
-      let onRpcEnd: RpcEndListener = () => false;
-      const observedCallback: RpcCallback<R & Body> = (error, reply) => {
-        const mustThrow = onRpcEnd(error, reply);
+    #observeCallback(dest: string, callback: RpcCallback): RpcCallback {
+      return (error, reply) => {
+        const observer = this.#observer;
+        const mustThrow = observer.shouldCallbackThrow();
         const result = callback(error, reply);
         observer.trackResult(result, () => `the callback of an RPC to ${dest}`);
         // Throw only now, so that the fault doesn't skip the user's callback.
@@ -285,18 +235,6 @@ export function createObservedClass(
         if (mustThrow) throw new PlannedError("a callback throws, as planned");
         return result;
       };
-      let id: number;
-      try {
-        id = recordAddedListeners(
-          options.signal,
-          () => super.rpc<R>(dest, body, observedCallback, options),
-        );
-      } catch (error) {
-        observer.onRpcRefused(error);
-        throw error;
-      }
-      onRpcEnd = observer.onRpcSent(id, dest, options, "callback");
-      return id;
     }
   };
 }

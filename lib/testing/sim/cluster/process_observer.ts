@@ -5,6 +5,7 @@ import type {
   RpcOptions,
 } from "../../../core/node/node.ts";
 import { NODE_DEFAULTS } from "../../../core/node/options.ts";
+import type { Message } from "../../../core/rpc/message.ts";
 import { ErrorCode, RpcError } from "../../../util/errors.ts";
 import { isThenable } from "../../../util/guard.ts";
 import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../../util/json_depth.ts";
@@ -26,8 +27,7 @@ import type {
   HandlerCall,
   Handling,
   NodeObserver,
-  RpcEndListener,
-  RpcStyle,
+  RpcTracker,
   TimerKind,
 } from "./node_observer.ts";
 import type { ProcessClock } from "./process_clock.ts";
@@ -76,8 +76,10 @@ export interface ObserverWorld {
     request: HandledRequest,
     handling: Handling,
   ): void;
-  /** Reports a broken invariant. */
+  /** Reports a broken invariant, which is a bug in Gyre. */
   reportViolation(invariant: Invariant, text: string, node: string): void;
+  /** Reports that the user's node has failed a check. */
+  reportMistake(check: string, text: string, node: string): void;
 }
 
 /** The process that a {@linkcode ProcessObserver} observes. */
@@ -111,8 +113,6 @@ export interface ObservedProcess {
 
 /** Options of a {@linkcode ProcessObserver}. */
 export interface ObserverOptions {
-  /** The node's options. */
-  readonly nodeOptions: NodeOptions;
   /** Whether messages travel as bytes through a simulated stdin and stdout. */
   readonly usesPipes: boolean;
   /**
@@ -139,16 +139,18 @@ const NO_HANDLER: HandlerCall = { onValue() {}, owesReply: () => false };
  */
 export class ProcessObserver implements NodeObserver {
   logFacts: NodeObserver["logFacts"];
+  /** The number of the reply that the process is passing to the node, if any. */
+  replyNumber: number | undefined;
   readonly #world: ObserverWorld;
   readonly #process: ObservedProcess;
   readonly #options: ObserverOptions;
+  /** The options of the current node. */
+  #nodeOptions: NodeOptions = {};
   #oracle: RpcOracle;
   #sentLineReader: SentLineReader;
   #unfinishedWork = new UnfinishedWork();
   /** The number of active timers of `node.every` and `node.after`. */
   #timerCounts: Record<TimerKind, number> = { every: 0, after: 0 };
-  /** Whether the last message was refused by an injected fault. */
-  #wasRefusedByFault = false;
   /**
    * Whether the turn began with the timer of the reaper, which expires RPCs.
    */
@@ -165,8 +167,8 @@ export class ProcessObserver implements NodeObserver {
     this.#world = world;
     this.#process = process;
     this.#options = options;
-    // Both are placeholders until `onStart` supplies the first `msg_id`.
-    this.#oracle = this.#createOracle(0);
+    // Both are placeholders until `onStart` supplies the node's options.
+    this.#oracle = this.#createOracle(true);
     this.#sentLineReader = new SentLineReader(process.id, 0);
   }
 
@@ -196,13 +198,11 @@ export class ProcessObserver implements NodeObserver {
     return Math.max(rpcsDrainInMs, timerFiresInMs);
   }
 
-  /**
-   * Resets the observer for a new node. Called whenever the process starts.
-   *
-   * @param firstMsgId The `msg_id` of the node's first message.
-   */
-  onStart(firstMsgId: number): void {
-    this.#oracle = this.#createOracle(firstMsgId);
+  /** Resets the observer for a new node. */
+  onStart(nodeOptions: NodeOptions, reportsReaps: boolean): void {
+    const { firstMsgId = 0 } = nodeOptions;
+    this.#nodeOptions = nodeOptions;
+    this.#oracle = this.#createOracle(reportsReaps);
     this.#sentLineReader = new SentLineReader(this.#process.id, firstMsgId);
     this.#unfinishedWork = new UnfinishedWork();
     this.#timerCounts = { every: 0, after: 0 };
@@ -244,8 +244,7 @@ export class ProcessObserver implements NodeObserver {
    */
   throwIfRefused(line: string): void {
     const isReply = line.includes('"in_reply_to":');
-    this.#wasRefusedByFault = !isReply && this.#world.shouldRefuseRequest();
-    if (!this.#wasRefusedByFault) return;
+    if (isReply || !this.#world.shouldRefuseRequest()) return;
     throw new RpcError(
       ErrorCode.temporarilyUnavailable,
       "the output is full, as planned",
@@ -297,66 +296,56 @@ export class ProcessObserver implements NodeObserver {
     this.#sentLineReader.acceptAnyId();
   }
 
-  /**
-   * Registers an RPC with the oracle. The returned listener records the RPC's
-   * end, and returns whether its callback must throw an injected error.
-   */
-  onRpcSent(
-    id: number,
-    dest: string,
-    options: RpcOptions,
-    style: RpcStyle,
-  ): RpcEndListener {
+  onRpcRegistered(id: number, dest: string, options: RpcOptions): RpcTracker {
     const process = this.#process;
-    const { incarnation } = process;
+    const oracle = this.#oracle;
     const { signal, mayForward = false } = options;
     const timeoutMs = this.#expectedTimeoutMs(options);
-    const rpc = this.#oracle.onRpcSent(
-      id,
-      dest,
-      timeoutMs,
-      signal,
-      mayForward,
-    );
-    this.#world.onRpcSent();
-    this.#world.trace("rpc", `"node":"${process.id}","id":${id}`);
-    return (error, reply) => {
-      const hasProcessEnded = incarnation !== process.incarnation ||
-        !process.node;
-      if (hasProcessEnded) return false;
-      const outcome = this.#oracle.onRpcSettled(
-        rpc,
-        error,
-        reply,
-        process.callbackMs,
-      );
-      this.#recordRpcEnd(rpc, outcome);
-      const mustThrow = style === "callback" &&
-        this.#options.random.chance(process.throwProbability);
-      if (mustThrow) this.#oracle.onCallbackError();
-      return mustThrow;
+    const rpc = oracle.onRpcSent(id, dest, timeoutMs, signal, mayForward);
+    let isTraced = false;
+    const traceStart = () => {
+      if (isTraced) return;
+      isTraced = true;
+      this.#world.onRpcSent();
+      this.#world.trace("rpc", `"node":"${process.id}","id":${id}`);
+    };
+    return {
+      onSent: traceStart,
+      onWithdrawn: () => oracle.onRpcWithdrawn(rpc),
+      onEnd: (error, reply) => {
+        const hasProcessEnded = oracle !== this.#oracle || !process.node;
+        if (hasProcessEnded) return;
+        traceStart();
+        const { callbackMs } = process;
+        const outcome = oracle.onRpcSettled(rpc, error, reply, callbackMs);
+        this.#recordRpcEnd(rpc, outcome);
+      },
     };
   }
 
-  /**
-   * Reports a violation if the node refused an RPC as "temporarily unavailable"
-   * without a reason: too many pending RPCs, an injected fault, or a full output
-   * buffer. The observer can't see how full that buffer is, so it accepts any
-   * unwritten output as a reason.
-   */
+  /** Only a full table may make an RPC "temporarily unavailable" before it is sent. */
   onRpcRefused(error: unknown): void {
-    const { isFull: isTableFull, pendingCount } = this.#oracle;
-    const isJustified = isTableFull || this.#wasRefusedByFault ||
-      this.#process.io.isWriting;
-    this.#wasRefusedByFault = false;
     if (!isTemporarilyUnavailable(error)) return;
-    if (isTableFull) this.#world.countRareEvent("full table");
-    if (!isJustified) {
-      this.#reportViolation(
-        "bounded",
-        `an RPC was refused with ${pendingCount} pending`,
-      );
-    }
+    const { isFull, pendingCount } = this.#oracle;
+    if (isFull) return this.#world.countRareEvent("full table");
+    this.#reportViolation(
+      "bounded",
+      `an RPC was refused with ${pendingCount} pending`,
+    );
+  }
+
+  onReply(reply: Message): void {
+    // A reply without a number comes from the node's own code, so it is new.
+    this.#oracle.onReply(reply, this.replyNumber ?? Infinity);
+    this.replyNumber = undefined;
+  }
+
+  shouldCallbackThrow(): boolean {
+    const { node, throwProbability } = this.#process;
+    const mustThrow = node !== undefined &&
+      this.#options.random.chance(throwProbability);
+    if (mustThrow) this.#oracle.onCallbackError();
+    return mustThrow;
   }
 
   continueTurn(): void {
@@ -399,13 +388,14 @@ export class ProcessObserver implements NodeObserver {
     this.#oracle.onClose();
   }
 
-  #createOracle(firstMsgId: number): RpcOracle {
+  #createOracle(reportsReaps: boolean): RpcOracle {
     const process = this.#process;
     const {
       maxPending = NODE_DEFAULTS.maxPending,
       reapIntervalMs = 0,
       inputGraceMs = NODE_DEFAULTS.inputGraceMs,
-    } = this.#options.nodeOptions;
+      firstMsgId = 0,
+    } = this.#nodeOptions;
     return new RpcOracle({
       now: () => process.clock.nowMs,
       sentMessageCount: () => this.#world.sentMessageCount(),
@@ -418,11 +408,14 @@ export class ProcessObserver implements NodeObserver {
       countRareEvent: (event) => this.#world.countRareEvent(event),
       reportViolation: (invariant, text) =>
         this.#reportViolation(invariant, text),
+      reportMistake: (check, text) =>
+        this.#world.reportMistake(check, text, process.id),
     }, {
       maxPending,
       reapIntervalMs,
       inputGraceMs,
       firstMsgId,
+      reportsReaps,
       inputCheckMs: this.#options.usesPipes ? INPUT_CHECK_MS : 0,
     });
   }
@@ -432,7 +425,7 @@ export class ProcessObserver implements NodeObserver {
    * it.
    */
   #expectedTimeoutMs({ timeoutMs, deadline }: RpcOptions): number {
-    const requestedMs = timeoutMs ?? this.#options.nodeOptions.rpcTimeoutMs ??
+    const requestedMs = timeoutMs ?? this.#nodeOptions.rpcTimeoutMs ??
       NODE_DEFAULTS.rpcTimeoutMs;
     const untilDeadlineMs = (deadline ?? Infinity) - this.#process.clock.nowMs;
     const isCutShort = untilDeadlineMs < requestedMs;

@@ -2,7 +2,6 @@
 import { decode } from "../../../core/rpc/message.ts";
 import { idOf } from "../../../core/node/hooks.ts";
 import type { AnyNode } from "../../../core/node/node.ts";
-import { MAX_DELAY_MS } from "../../../util/clock.ts";
 import type { Random } from "../../../util/random.ts";
 import type { Scheduler } from "../../../util/scheduler.ts";
 import type { Invariant } from "../../checkers/oracle_world.ts";
@@ -15,6 +14,9 @@ import type {
 
 /** The probability that a timer goes first if I/O is ready as well. */
 const TIMER_FIRST_PROBABILITY = 0.5;
+
+/** The longest delay that `setTimeout` supports. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** The time of a turn or timer that is not scheduled. */
 const NEVER = Infinity;
@@ -202,28 +204,33 @@ export class ProcessTurns {
   /**
    * Passes a line to the node, and informs the oracle. Advances the clock by
    * the handling time, and reports a violation if the node throws.
+   *
+   * Promise: An override of `receive` never throws. Source: docs/reference/node-api.md#subclasses
    */
   passLine(node: AnyNode, envelope: Envelope): void {
-    const { line, number: messageNumber, message, garbled, readableAt } =
-      envelope;
+    const { line, number, message, garbled, readableAt } = envelope;
     this.#process.clock.addWorkTime(this.#process.messageMs);
-    // The envelope of a reply always has the parsed message.
-    if (message?.body.in_reply_to !== undefined) {
-      this.#observer.oracle.onReply(message, messageNumber);
-    }
+    // The user's own `receive` may drop a line, or throw.
+    const isReplaced = Object.hasOwn(node, "receive");
     const isInvalid = garbled && line !== ""; // a node ignores empty lines
     if (isInvalid) {
-      this.#observer.oracle.onInvalidLine();
+      if (!isReplaced) this.#observer.oracle.onInvalidLine();
     } else if (precedesInit(envelope, node)) {
       this.#world.countRareEvent("request before init");
     }
+    // The envelope of a reply always has the parsed message.
+    const isReply = message?.body.in_reply_to !== undefined;
+    this.#observer.replyNumber = isReply ? number : undefined;
     try {
       node.receive(line, readableAt);
     } catch (error) {
+      const text = `the node threw ${error} at ${line}`;
       // `receive` must never throw, whether a handler failed on a valid message
       // or the line itself was invalid.
       const invariant = isMessage(line) ? "failures-contained" : "bad-input";
-      this.#reportViolation(invariant, `the node threw ${error} at ${line}`);
+      if (isReplaced) {
+        this.#world.reportMistake("receive", text, this.#process.id);
+      } else this.#reportViolation(invariant, text);
     }
   }
 
@@ -266,7 +273,7 @@ export class ProcessTurns {
 }
 
 function isValidDelay(delayMs: number): boolean {
-  return Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= MAX_DELAY_MS;
+  return Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= MAX_TIMER_MS;
 }
 
 /** Whether a line other than `init` reaches a node that has no id yet. */

@@ -23,7 +23,11 @@ export interface ReplyProblem {
   facts: Facts;
 }
 
-/** Describes a reply that took longer than the client's timeout. */
+/**
+ * Describes a reply that took longer than the client's timeout.
+ *
+ * Promise: No overdue reply is sent. Source: docs/nodes/testing.md#checks
+ */
 export function describeLateReply(
   { entry: { node, index }, type }: AnsweredRequest,
   elapsedMs: number,
@@ -40,7 +44,11 @@ export function describeLateReply(
   return { check: "late-reply", text, facts };
 }
 
-/** Describes a second reply to the same request. */
+/**
+ * Describes a second reply to the same request.
+ *
+ * Promise: No request gets two replies. Source: docs/nodes/testing.md#checks
+ */
 export function describeRepeatedReply(
   { entry: { node, index }, type }: AnsweredRequest,
 ): ReplyProblem {
@@ -54,6 +62,8 @@ export function describeRepeatedReply(
 /**
  * Checks the type and fields of a non-error reply. Returns `undefined` if the
  * reply is well-formed.
+ *
+ * Promise: Replies have the type and fields that Maelstrom accepts. Source: docs/nodes/testing.md#checks
  */
 export function findFormatProblem(
   { entry: { node, index }, type }: AnsweredRequest,

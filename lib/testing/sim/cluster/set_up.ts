@@ -74,6 +74,8 @@ function unansweredRequest(progress: Progress): SendBody | undefined {
  * it doesn't reply in time, the request has expired, so a new `init` is sent.
  * Until a node has completed its set-up once, a request is retried only if the
  * node was paused, because Maelstrom gives up on a node that is simply too slow.
+ *
+ * Promise: Nodes answer `init` and `topology`. Source: docs/nodes/testing.md#checks
  */
 export class SetUp {
   readonly #world: SetUpWorld;

@@ -59,7 +59,11 @@ export class UnfinishedWork {
     this.#advice = isNodeWaiting ? ENDLESS_HANDLER_ADVICE : REAL_TIMER_ADVICE;
   }
 
-  /** Describes the work that must end and hasn't, if there is any. */
+  /**
+   * Describes the work that must end and hasn't, if there is any.
+   *
+   * Promise: In the end, no handler owes a reply, and nothing waits for a real timer, a file or the network. Source: docs/nodes/testing.md#checks
+   */
   describeProblem(): string | undefined {
     const [oldest, ...others] = this.#required
       .filter((work) => this.#works.has(work));

@@ -396,7 +396,7 @@ export class Engine {
     const { violations } = recorder;
     const hash = recorder.finishTrace();
     const { history } = this.clients;
-    const { findings } = this.#phases;
+    const { findings, hints } = this.#phases;
     return {
       ...decideOutcome(violations, findings),
       seed: options.seed,
@@ -404,6 +404,7 @@ export class Engine {
       events: recorder.eventCount,
       violations,
       findings,
+      hints,
       history,
       faults: this.#plannedFaults,
       ...(this.#elections ? { elections: this.#elections.result } : {}),

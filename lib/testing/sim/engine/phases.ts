@@ -5,10 +5,14 @@
 import { SET_UP_CLIENT } from "../../maelstrom/clients.ts";
 import type {
   Finding,
+  Hint,
   HistoryEntry,
   OperationStatus,
 } from "../../checkers/history.ts";
-import { checkSnapshots } from "../../checkers/snapshots/check_snapshots.ts";
+import {
+  checkSnapshots,
+  type SnapshotVerdict,
+} from "../../checkers/snapshots/check_snapshots.ts";
 import { OrderJudge } from "../../checkers/snapshots/order_judge.ts";
 import { toEnvelope } from "../cluster/envelope.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
@@ -80,6 +84,7 @@ export class Phases {
   #rounds = 0;
   #isHistoryCutShort = false;
   #findings: Finding[] = [];
+  #hints: Hint[] = [];
 
   constructor(parts: PhaseParts) {
     this.#parts = parts;
@@ -92,6 +97,11 @@ export class Phases {
   /** The findings of the last phase's checks. */
   get findings(): Finding[] {
     return this.#findings;
+  }
+
+  /** The hints of the last phase's checks. */
+  get hints(): Hint[] {
+    return this.#hints;
   }
 
   /**
@@ -195,8 +205,8 @@ export class Phases {
       }
       counts.late += process.node?.stats().late ?? 0;
     }
-    replicas.compareAtEnd(this.#processes.flatMap(({ node }) => node ?? []));
     userChecks.runAtEnd();
+    replicas.compareAtEnd(this.#processes.flatMap(({ node }) => node ?? []));
     // Report a lack of progress last, because the other problems may explain
     // it.
     for (const { node, problem } of clients.endRecovery()) {
@@ -226,13 +236,13 @@ export class Phases {
    */
   #end(): void {
     this.#phase = "over";
-    const findings = this.#isHistoryCutShort ? [] : this.#checkHistory();
-    const ofSnapshots = this.#checkSnapshots(findings);
-    // A wrong snapshot may have caused the other failures, and their usual
-    // explanations would then mislead.
-    this.#findings = ofSnapshots.some(isFailure)
-      ? ofSnapshots
-      : [...findings, ...ofSnapshots];
+    const { replicas } = this.#parts;
+    const ofHistory = this.#isHistoryCutShort ? [] : this.#checkHistory();
+    const findings = addCause(ofHistory, replicas.describeFinalFailure());
+    const { finding, hint } = this.#checkSnapshots(findings);
+    this.#findings = addCause(findings, finding);
+    this.#hints = [replicas.describeHint(), hint]
+      .filter((hint) => hint !== undefined);
     for (const { check, outcome, text, ...facts } of this.#findings) {
       if (outcome === "fail") {
         this.#parts.recorder.recordViolation(check, text, undefined, facts);
@@ -250,16 +260,25 @@ export class Phases {
     return [...checkHistory(clients.history), ...gaps];
   }
 
-  #checkSnapshots(otherFindings: readonly Finding[]): Finding[] {
+  #checkSnapshots(otherFindings: readonly Finding[]): SnapshotVerdict {
     const { options, nodeIds, recorder, clients, replicas, checkHistory } =
       this.#parts;
-    if (!options.checksSnapshots) return [];
+    if (!options.checksSnapshots) return {};
     return checkSnapshots(replicas.record, {
       createNode: spareNodeFactory(options, nodeIds),
       orderJudge: new OrderJudge(clients.history, checkHistory),
       hasFailed: recorder.hasViolations || otherFindings.some(isFailure),
     });
   }
+}
+
+/**
+ * Adds a finding about the state machine. A failure replaces the other findings: it
+ * may have caused them, and their usual explanations would then mislead.
+ */
+function addCause(findings: Finding[], cause: Finding | undefined): Finding[] {
+  if (cause === undefined) return findings;
+  return isFailure(cause) ? [cause] : [...findings, cause];
 }
 
 function isFailure({ outcome }: Finding): boolean {

@@ -112,7 +112,9 @@ function createWorld(parts: ProcessParts): ProcessWorld {
     },
     onLog: createLogListener(parts),
     reportViolation: (invariant, text, node) =>
-      recorder.recordViolation(invariant, text, node),
+      recorder.recordGyreBug(invariant, text, node),
+    reportMistake: (check, text, node) =>
+      recorder.recordViolation(check, text, node),
   };
 }
 

@@ -104,6 +104,14 @@ export class Recorder {
     this.violations.push(this.#traceViolation(check, text, node, facts));
   }
 
+  /** Records a broken invariant of Gyre's library, which `node` happened to run. */
+  recordGyreBug(invariant: string, problem: string, node: string): void {
+    const text =
+      `${problem}. This is a bug in Gyre, not in your node: please report it`;
+    const violation = this.#traceViolation(invariant, text, node);
+    this.violations.push({ ...violation, isGyreBug: true });
+  }
+
   /**
    * Reopens the trace to record a violation that was detected after `close`. The
    * violation is listed first, because it may have caused the other violations.

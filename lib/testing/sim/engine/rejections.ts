@@ -6,7 +6,11 @@ import { isShutdownError } from "../../../util/shut_down.ts";
 import { onUnhandledRejection } from "../../../util/unhandled.ts";
 import type { LogEntry } from "../options.ts";
 
-/** The name of the check that an unhandled rejection fails. */
+/**
+ * The name of the check that an unhandled rejection fails.
+ *
+ * Promise: Every rejected promise is handled. Source: docs/nodes/testing.md#checks
+ */
 export const UNHANDLED_CHECK = "unhandled";
 
 /** Resolves once all queued simulations have paused or ended. */

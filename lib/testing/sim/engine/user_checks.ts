@@ -5,7 +5,11 @@ import { requireSync } from "../../../util/require_sync.ts";
 import type { Check } from "../../checkers/check.ts";
 import type { SharedParts } from "./parts.ts";
 
-/** The user's checks. Each problem that they find is a violation. */
+/**
+ * The user's checks. Each problem that they find is a violation.
+ *
+ * Promise: The user's own checks find no problem. Source: docs/reference/simulation.md#your-own-checks
+ */
 export class UserChecks {
   readonly #checks: readonly Check[];
   readonly #parts: SharedParts;

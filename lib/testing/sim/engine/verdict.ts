@@ -112,6 +112,10 @@ export function decideOutcome(
   const reasons = [...violations, ...undecided].map(({ check, text }) =>
     `${check}: ${text}`
   );
-  if (violations.length > 0) return { outcome: "fail", reasons };
+  const [first] = violations;
+  // Later violations may follow from a bug in Gyre.
+  if (first) {
+    return { outcome: first.isGyreBug ? "undecided" : "fail", reasons };
+  }
   return { outcome: undecided.length > 0 ? "undecided" : "pass", reasons };
 }

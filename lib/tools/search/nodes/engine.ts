@@ -109,8 +109,9 @@ export class NodeEngine implements Engine {
     if (clientsPerNode) options.concurrency = clientsPerNode * nodes;
     if (result.leadership) options.forcesElections = true;
     const { cut, demands } = trial;
-    const { restoreGap } = answer;
-    return { seed, cut, demands, result, logs, options, notes, restoreGap };
+    const { restoreGap, hints } = answer;
+    const remarks = { notes, restoreGap, hints };
+    return { seed, cut, demands, result, logs, options, ...remarks };
   }
 
   #recordHangingRun({ seed, cut, demands }: Trial, failure: string): Played {

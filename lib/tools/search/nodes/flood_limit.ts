@@ -22,6 +22,8 @@ const MAX_STEPS = { perSecond: 10_000, perRequest: 8 };
  *
  * @param share The fraction of the usual limit that applies.
  * @param retries The detector of endless retries, if the run has one.
+ *
+ * Promise: A run with a flood or endless retries ends without a verdict. Source: docs/troubleshooting.md#there-is-no-verdict
  */
 export function withFloodLimit(
   options: SimulationOptions,

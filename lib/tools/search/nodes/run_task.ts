@@ -136,6 +136,7 @@ async function runSeed(
     restoreGap: result.findings.find(({ check, outcome }) =>
       check === SNAPSHOTS_CHECK && outcome === "pass"
     )?.text,
+    hints: result.hints,
     counted: toSeedResult(planned, result),
     trace: inFull ? recording.trace : [],
   };
@@ -218,8 +219,12 @@ async function listNotes(
 
 function judge(
   { outcome, violations, elections }: SimulationResult,
-  { challenge }: Choices,
+  choices: Choices,
 ): SimulationResult["outcome"] {
+  const { challenge } = choices;
+  if (violations[0]?.isGyreBug) {
+    return runsUsersNode(choices) ? "undecided" : "fail";
+  }
   // A flood has ended the run before its checks.
   if (violations[0]?.check === FLOOD) return "undecided";
   // A challenge's run or an election run passes even if it had nothing to check.

@@ -23,6 +23,8 @@ interface Difference {
  * failed if the second run has a different trace.
  *
  * @param listeners The callbacks for the trace and the log of the first run.
+ *
+ * Promise: With `--twice`, both runs of a seed are identical. Source: docs/reference/options.md#gyre-sim
  */
 export async function runTwice(
   options: SimulationOptions,

@@ -1,6 +1,7 @@
 /**
  * The tasks that a search sends to the simulator's workers, and their results.
  */
+import type { Hint } from "../../../testing/checkers/history.ts";
 import type { ShortRun } from "../short_run.ts";
 import type { LogLevel } from "../../../testing/sim/mod.ts";
 import type { Cut } from "../engine.ts";
@@ -41,6 +42,8 @@ export interface RunResult extends Required<Omit<ShortRun, "options">> {
   clientsPerNode: number | undefined;
   /** Says why a replica's `restore` never ran, if the nodes have a replica. */
   restoreGap: string | undefined;
+  /** The hints of the simulator's checks. */
+  hints: readonly Hint[];
   /** The figures for the tables of statistics. */
   counted: SeedResult;
   /** The lines of the trace, with `inFull`. */

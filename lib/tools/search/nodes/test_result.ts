@@ -59,9 +59,7 @@ export function toTestResult(
 ): TestResult {
   const { outcome, history, counts, simulatedMs } = result;
   const events: TraceEvent[] = trace.map((line) => JSON.parse(line));
-  const [first] = result.violations;
-  // A flood ends the run early, so it has no findings.
-  const failure = first?.check === FLOOD ? first.text : undefined;
+  const failure = describeEarlyEnd(result);
   const findings = failure ? [] : collectFindings(result);
   const messages = collectMessages(events);
   const isTruncated = trace.length < result.events;
@@ -90,6 +88,15 @@ export function toTestResult(
     loadMs: lastLoadRequest?.invokedAt ?? 0,
     elapsedMs: simulatedMs,
   };
+}
+
+/** Says why a run has no findings, if a flood or a bug in Gyre has ended it. */
+function describeEarlyEnd(
+  { outcome, violations: [first] }: SimulationResult,
+): string | undefined {
+  if (first?.check === FLOOD) return first.text;
+  const isSpoiled = first?.isGyreBug && outcome === "undecided";
+  return isSpoiled ? `${first.check}: ${first.text}` : undefined;
 }
 
 /** Returns the kind of data that a simulation's workload declares, or else that its checker implies. */

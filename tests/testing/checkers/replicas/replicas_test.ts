@@ -1,9 +1,10 @@
-/** Every simulation compares the states of its replicas. */
+/** Every simulation compares the results and states of its replicas. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
 import {
   type AnyNode,
   Replica,
+  RpcError,
   type StateMachine,
 } from "../../../../lib/mod.ts";
 import {
@@ -42,7 +43,7 @@ async function simulate(
       const own: { state: State } = { state: { numbers: [] } };
       const replica = new Replica<number, null>(node, {
         apply: (n) => own.state.numbers.push(n),
-        read: () => null,
+        read: () => own.state,
         save: () => own.state,
         restore: (saved) => own.state = saved as State,
         ...change(own, node),
@@ -50,7 +51,7 @@ async function simulate(
       node.after(200, async () => {
         if (node.nodeId !== "n0" || node.isRestarted) return;
         for (let n = 1; n <= 12; n++) {
-          await replica.command(n);
+          await replica.command(n).catch(() => {});
           await replica.read(null);
           await node.sleep(50);
         }
@@ -64,7 +65,8 @@ async function simulate(
     ...options,
   }).run();
   const texts = result.violations.map(({ check, text }) => `${check}: ${text}`);
-  return { ...result, logs, text: texts.join("\n") };
+  const hint = result.hints.map(({ text }) => text).join("\n");
+  return { ...result, logs, hint, text: texts.join("\n") };
 }
 
 /** A machine that notes a value when it gets the command `at`. */
@@ -81,7 +83,7 @@ Deno.test("replicas: the first command after which the states differ is named, w
   const { text, violations } = await simulate(noting(7, (node) => node.nodeId));
   assertEquals(
     text,
-    `replicas-agree: the states of n0 and n1 first differ after the command 7 (log entry 8): save().note is "n0" on n0, but "n1" on n1. 'apply' may depend only on its command and on the state that 'save' returns, not on a clock, random numbers or the node's id`,
+    `replicas-agree: the states of n0 and n1 first differ after the command 7 (log entry 8): save().note is "n0" on n0, but "n1" on n1, and at the end, read(null).note is "n0" on n0, but is "n1" on n1. 'apply' may depend only on its command and on the state that 'save' returns, not on a clock, random numbers or the node's id`,
   );
   assertEquals(violations[0]?.nodes, ["n0", "n1"]);
 });
@@ -102,7 +104,10 @@ Deno.test("replicas: a machine that reads a clock or draws random numbers is fou
 });
 
 Deno.test("replicas: a single node that replays its journal is compared with its earlier self", async () => {
-  const { text } = await simulate(noting(3, (node) => node.now()), {
+  const stamping: Change = (own, node) => ({
+    apply: (n) => n === 3 ? own.state.note = node.now() : null,
+  });
+  const { text } = await simulate(stamping, {
     nodes: 1,
     durationMs: 2500,
     faults: [{ kind: "crash", node: "n0", at: 1000, until: 1100 }],
@@ -116,7 +121,7 @@ Deno.test("replicas: a single node that replays its journal is compared with its
 Deno.test("replicas: no command is blamed for a change by a read, a timer or the initial state", async () => {
   const changes: [Change, string][] = [
     [
-      (own) => ({ read: () => own.state.note = "read" }),
+      (own) => ({ read: () => void (own.state.note = "read") }),
       "before the command 2 ",
     ],
     [(own, node) => {
@@ -129,10 +134,59 @@ Deno.test("replicas: no command is blamed for a change by a read, a timer or the
     }, "at the end"],
   ];
   for (const [change, time] of changes) {
-    const { text } = await simulate(change);
-    assertStringIncludes(text, `differ ${time}`);
-    assertStringIncludes(text, "no command has caused that: save().note is ");
+    const { text, hint } = await simulate((own, node) => ({
+      read: () => null,
+      ...change(own, node),
+    }));
+    assertEquals(text, "");
+    assertStringIncludes(hint, `differ ${time}`);
+    assertStringIncludes(hint, "no command has caused that: save().note is ");
+    assertStringIncludes(hint, "only 'apply' and 'restore' may change it");
   }
+});
+
+Deno.test("replicas: states that differ without changing a result only get a hint", async () => {
+  const { text, hints } = await simulate((own, node) => ({
+    ...noting(7, (node) => node.nodeId)(own, node),
+    read: () => own.state.numbers,
+  }));
+  assertEquals([text, hints], ["", [{
+    check: "replicas-agree",
+    text:
+      `the states of n0 and n1 first differ after the command 7 (log entry 8): save().note is "n0" on n0, but "n1" on n1. No result differed, so this may be harmless, like a label or another order. 'apply' may depend only on its command and on the state that 'save' returns, not on a clock, random numbers or the node's id`,
+  }]]);
+});
+
+Deno.test("replicas: different results fail, and a label is not named as their cause", async () => {
+  const sources = [
+    (node: AnyNode) => node.nodeId,
+    (node: AnyNode) => node.random(),
+    Math.random,
+  ];
+  for (const source of sources) {
+    for (const method of ["apply", "read"]) {
+      const { text, hint } = await simulate((own, node) => ({
+        save: () => ({ ...own.state, savedBy: node.nodeId }),
+        [method]: () => source(node),
+      }));
+      const call = method === "apply"
+        ? "at log entry 2, apply(1)"
+        : "at the end, read(null)";
+      assertStringIncludes(
+        text,
+        `replicas-agree: the replicas' results differ: ${call} returns `,
+      );
+      assertEquals([text.includes("savedBy"), hint], [false, ""]);
+    }
+  }
+});
+
+Deno.test("replicas: a different result of `apply` ends the run at once", async () => {
+  const { simulatedMs, violations } = await simulate((_, node) => ({
+    apply: () => node.nodeId,
+  }));
+  assertEquals(violations[0]?.nodes, ["n0", "n1"]);
+  assert(violations[0]!.atMs < 400, String(simulatedMs));
 });
 
 Deno.test("replicas: a `restore` that loses a part of the state is blamed", async () => {
@@ -142,9 +196,9 @@ Deno.test("replicas: a `restore` that loses a part of the state is blamed", asyn
   );
   assertStringIncludes(
     text,
-    "n2 has restored a snapshot, but has another state: save().numbers[0] is 1 in the snapshot, but undefined after 'restore'",
+    "n2 has restored a snapshot, and 'restore' must replace the whole state",
   );
-  assertEquals(violations[0]?.nodes, ["n2"]);
+  assertEquals(violations[0]?.nodes, ["n0", "n2"]);
 });
 
 Deno.test("replicas: a `restore` that throws is blamed, and nothing else", async () => {
@@ -166,7 +220,8 @@ Deno.test("replicas: order counts, unless a snapshot may have changed it", async
       own.state.numbers = (saved as State).numbers.reverse();
     },
   });
-  assertEquals((await simulate(reversing, LATE_N2)).text, "");
+  const reversed = await simulate(reversing, LATE_N2);
+  assertEquals([reversed.text, reversed.hint], ["", ""]);
   assert(restoreCount > 0);
   const { text } = await simulate((own, node) => ({
     apply: (n) =>
@@ -175,14 +230,14 @@ Deno.test("replicas: order counts, unless a snapshot may have changed it", async
   assertStringIncludes(text, "first differ after the command 2 ");
 });
 
-Deno.test("replicas: results and the order of fields may differ", async () => {
-  const { text } = await simulate((own, node) => ({
+Deno.test("replicas: the order of fields and the text of an error may differ", async () => {
+  const { text, hint } = await simulate((own, node) => ({
     apply() {
       own.state.note = node.nodeId === "n1" ? { a: 1, b: 2 } : { b: 2, a: 1 };
-      return node.nodeId;
+      throw new RpcError(22, node.nodeId);
     },
   }));
-  assertEquals(text, "");
+  assertEquals([text, hint], ["", ""]);
 });
 
 Deno.test("replicas: a faulty `save` gets a warning, and fails the comparison only if a snapshot is due", async () => {
@@ -201,16 +256,17 @@ Deno.test("replicas: a faulty `save` gets a warning, and fails the comparison on
 
 Deno.test("replicas: huge states are compared less often, and then no single command is blamed", async () => {
   const ballast = "x".repeat(4_000_000);
-  const { text } = await simulate(
+  const { hint } = await simulate(
     (own, node) => ({
       ...noting(9, (node) => node.nodeId)(own, node),
+      read: () => null,
       save: () => [own.state, ballast],
     }),
     {},
     1000,
   );
   match(
-    text,
+    hint,
     /differ at the end: save\(\)\[0\].note .* not compared during the last 10 commands/,
   );
 });
@@ -232,7 +288,7 @@ Deno.test("replicas: a pass says which commands were not compared, and why", asy
 
 Deno.test("replicas: only the first difference is reported, even if a node applies several commands at once", async () => {
   const { violations } = await simulate(
-    noting(3, (node) => node.nodeId === "n2"),
+    (_, node) => ({ apply: () => node.nodeId === "n2" }),
     LATE_N2,
     1000,
   );

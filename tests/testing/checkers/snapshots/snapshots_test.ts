@@ -110,7 +110,7 @@ Deno.test("snapshots: a correct machine passes without a remark", async () => {
 Deno.test("snapshots: a `restore` that does nothing is named, with the facts", async () => {
   assertEquals(
     await reasons(ignoring),
-    "snapshots: 'restore' keeps old state. Gyre took the snapshot [1,2] after the run's first 2 commands, and restored it on a new machine. Then save()[0] is undefined; without the snapshot, it is 1. 'restore' must replace the whole state with the one that it gets",
+    "snapshots: 'restore' keeps old state. Gyre took the snapshot [1,2] after the run's first 2 commands, and restored it on a new machine. Then read(null).list[0] is undefined; without the snapshot, it is 1. 'restore' must replace the whole state with the one that it gets",
   );
 });
 
@@ -125,7 +125,7 @@ Deno.test("snapshots: a `restore` that merges is found on a machine that lags be
 
 Deno.test("snapshots: both methods are named if either may be at fault", async () => {
   const cases: [Change, string][] = [
-    [(own) => ({ save: () => own.list.slice(1) }), "save()[0] is undefined;"],
+    [(own) => ({ save: () => own.list.slice(1) }), "read(null).list[0] is 2;"],
     [
       (own) => ({
         save: () => own.list.join(),
@@ -152,7 +152,7 @@ Deno.test("snapshots: both methods are named if either may be at fault", async (
         save: () => [...own.list],
         restore: () => own.list = {} as never,
       }),
-      "save() fails with error 13 ",
+      "read(null).list is {}; without the snapshot, it is [1,2]",
     ],
   ];
   for (const [change, fact] of cases) {
@@ -162,14 +162,45 @@ Deno.test("snapshots: both methods are named if either may be at fault", async (
   }
 });
 
-Deno.test("snapshots: a lost part that shows only in a later `save` is found", async () => {
+Deno.test("snapshots: a lost part that shows only in a later `save` gets a hint", async () => {
+  const { outcome, hints } = await run((own) => {
+    let count = 0;
+    return { apply: () => void own.list.push(++count), read: () => null };
+  });
+  assertEquals([outcome, hints.map(({ check }) => check)], ["pass", [
+    "snapshots",
+  ]]);
   assertStringIncludes(
-    await reasons((own) => {
-      let count = 0;
-      return { apply: () => void own.list.push(++count), read: () => null };
-    }),
-    "Then save()[2] is 1; without the snapshot, it is 3",
+    hints[0]!.text,
+    "Then save()[2] is 1; without the snapshot, it is 3. No result differed",
   );
+});
+
+Deno.test("snapshots: a label in the snapshot hides no flaw", async () => {
+  const labelled: Change = (own, node) => ({
+    save: () => ({ list: own.list, label: node.random() }),
+    restore: (state) => own.list = (state as typeof own).list.slice(1),
+  });
+  match(await reasons(labelled), /^snapshots: 'save' or 'restore' loses state/);
+});
+
+Deno.test("snapshots: a new order in a text is a flaw only if the workload rejects it", async () => {
+  const asText: Change = (own, node) => ({
+    ...reversing(own, node),
+    read: () => ({ list: own.list.join() }),
+  });
+  const workload: Workload = {
+    ...ASCENDING,
+    check: (
+      history,
+    ) => [
+      history.some(({ result }) => /2,1\b/.test(JSON.stringify(result)))
+        ? FAIL
+        : PASS,
+    ],
+  };
+  assertEquals(await gaps(asText), []);
+  match(await reasons(asText, { workload }), /rejects the new order/);
 });
 
 Deno.test("snapshots: the details of an error count, but its text doesn't", async () => {
@@ -278,7 +309,7 @@ Deno.test("snapshots: a flaw replaces another failure only if the run has restor
   assertEquals(await reasons(shortening, options), "list: wrong");
   match(
     await reasons(shortening, options, { compactAfter: 2 }),
-    /^snapshots: .*$/,
+    /^replicas-agree: .*\nsnapshots: .*$/,
   );
 });
 
@@ -344,10 +375,10 @@ Deno.test("snapshots: the test changes neither the trace nor the logs", async ()
   assertEquals(await observe(true), await observe(false));
 });
 
-Deno.test("snapshots: a failure shrinks to a single command", async () => {
+Deno.test("snapshots: a failure shrinks to a single command and a query", async () => {
   const { options, result } = await shrink({
     ...optionsFor(ignoring),
     nodes: 3,
   });
-  assertEquals([options.nodes, result.history.length], [1, 1]);
+  assertEquals([options.nodes, result.history.length], [1, 2]);
 });

@@ -163,8 +163,10 @@ Deno.test("NodeProcess: counts a request before init", async () => {
 
 Deno.test("NodeProcess: a timer's delay must be one that a real timer keeps", () => {
   const { nodeOptions: { clock }, violations } = new TestProcess();
-  const invalid = [-1, 0.5, MAX_DELAY_MS + 1];
-  for (const ms of [0, MAX_DELAY_MS, ...invalid]) clock?.setTimer(() => {}, ms);
+  const invalid = [-1, 0.5, 2 ** 31];
+  for (const ms of [0, MAX_DELAY_MS, 2 ** 31 - 1, ...invalid]) {
+    clock?.setTimer(() => {}, ms);
+  }
   assertEquals(
     violations,
     invalid.map((ms) =>
@@ -184,8 +186,8 @@ Deno.test("NodeProcess: an error that escapes the node is a violation", async ()
   test.nodeOptions.clock?.setTimer(fail, 0);
   test.time.runTo(0);
   assertEquals(test.violations, [
-    "bad-input: the node threw Error: oops at junk",
-    `failures-contained: the node threw Error: oops at ${LAST.line}`,
+    "mistake receive: the node threw Error: oops at junk",
+    `mistake receive: the node threw Error: oops at ${LAST.line}`,
     "failures-contained: a timer of the node threw Error: oops",
   ]);
 });

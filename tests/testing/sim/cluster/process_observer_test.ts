@@ -41,17 +41,22 @@ Deno.test("ProcessObserver: keeps the last RPCs that have ended, until a restart
 
 Deno.test("ProcessObserver: ignores the end of an RPC from before a crash", async () => {
   const test = await TestProcess.start();
-  const end = test.observer.onRpcSent(1, "n1", {}, "callback");
+  const { onEnd } = test.observer.onRpcRegistered(1, "n1", {});
   test.process.kill();
-  assertEquals(
-    [end(undefined, { type: "ok" }), test.process.snapshot().ended],
-    [false, []],
-  );
+  onEnd(undefined, { type: "ok" });
+  assertEquals(test.process.snapshot().ended, []);
   test.process.start();
-  assertEquals(
-    [end(undefined, { type: "ok" }), test.process.snapshot().ended],
-    [false, []],
-  );
+  onEnd(undefined, { type: "ok" });
+  assertEquals(test.process.snapshot().ended, []);
+});
+
+Deno.test("ProcessObserver: ignores what a node does after its process has restarted", async () => {
+  const test = await TestProcess.start();
+  const oldNode = test.node;
+  test.process.start();
+  oldNode.rpc("n1", { type: "ask" }, () => {});
+  await test.deliver({ type: "ping" });
+  assertEquals([test.process.snapshot().pending, test.violations], [[], []]);
 });
 
 Deno.test("ProcessObserver: a deadline shortens a timeout to whole milliseconds", async () => {
@@ -66,7 +71,7 @@ Deno.test("ProcessObserver: a deadline shortens a timeout to whole milliseconds"
   );
 });
 
-Deno.test("ProcessObserver: only a full table or a fault justifies error 11", async () => {
+Deno.test("ProcessObserver: only a full table justifies error 11 before a request is sent", async () => {
   const test = await TestProcess.start({ nodeOptions: { maxPending: 1 } });
   test.refuses = true;
   assertThrows(() => test.rpc(), RpcError, "the output is full, as planned");

@@ -52,6 +52,8 @@ export class TestProcess {
         this.handlings.push(`${type} ${handling}`),
       reportViolation: (invariant, text) =>
         this.violations.push(`${invariant}: ${text}`),
+      reportMistake: (check, text) =>
+        this.violations.push(`mistake ${check}: ${text}`),
     }, {
       id: "n0",
       nodeOptions: {},

@@ -5,7 +5,6 @@ import type { Clock } from "../../../../lib/util/clock.ts";
 import type { Explorable, Message } from "../../../../lib/testing/sim/mod.ts";
 import { RpcOracle } from "../../../../lib/testing/checkers/rpc_oracle.ts";
 import type { ObservedRpc } from "../../../../lib/testing/checkers/observed_rpc.ts";
-import { recordAddedListeners } from "../../../../lib/util/abort_listeners.ts";
 import { VirtualClock } from "../../../../lib/testing/unit/virtual_clock.ts";
 
 /** A class of nodes. */
@@ -274,7 +273,9 @@ class Host {
       countRareEvent: () => {},
       reportViolation: (invariant, text) =>
         world.violated(`${invariant}: ${text}`),
+      reportMistake: (check, text) => world.violated(`${check}: ${text}`),
     }, {
+      reportsReaps: true,
       maxPending: Infinity,
       reapIntervalMs: 0,
       inputGraceMs: 0,
@@ -313,16 +314,12 @@ class Host {
     signal: AbortSignal | undefined,
     then: (error?: RpcError, reply?: Message["body"]) => void = () => {},
   ): void {
-    const id = recordAddedListeners(
-      signal,
-      () =>
-        this.#node.rpc(dest, body, (error, reply) => {
-          const how = this.#account.onRpcSettled(rpc, error, reply, 0);
-          rpc.how = `${rpc.how ? `${rpc.how}, ` : ""}${how}`;
-          this.#world.print(`${this.#id}'s RPC ${id} to ${dest} is ${how}`);
-          then(error, reply);
-        }, { timeoutMs, signal }),
-    );
+    const id = this.#node.rpc(dest, body, (error, reply) => {
+      const how = this.#account.onRpcSettled(rpc, error, reply, 0);
+      rpc.how = `${rpc.how ? `${rpc.how}, ` : ""}${how}`;
+      this.#world.print(`${this.#id}'s RPC ${id} to ${dest} is ${how}`);
+      then(error, reply);
+    }, { timeoutMs, signal });
     const rpc: Seen = this.#account.onRpcSent(
       id,
       dest,
