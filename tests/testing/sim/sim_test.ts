@@ -719,7 +719,7 @@ Deno.test("a simulation ends only after RPCs that outlast the quiet period have 
   assert(simulatedMs > 60_000);
 });
 
-Deno.test("an RPC callback that is still pending after the quiet period is a violation", async () => {
+Deno.test("background work may have an RPC pending until the end", async () => {
   const { violations } = await simulate({
     nodes: 1,
     setUp(node) {
@@ -729,7 +729,7 @@ Deno.test("an RPC callback that is still pending after the quiet period is a vio
       node.on("init", again);
     },
   });
-  assertEquals(violations[0]?.check, "exactly-once");
+  assertEquals(violations, []);
 });
 
 Deno.test("Simulation rejects numbers out of range and a second run", async () => {

@@ -346,6 +346,14 @@ Deno.test("a pass says so if no seed has restored a replica's snapshot", async (
   assertEquals(await linesWith([1], { statistics }), ["table"]);
 });
 
+Deno.test("a pass shows a hint of the simulator once, with the first seed", async () => {
+  const hints = [{ check: "replicas-agree", text: "they differ" }];
+  const play: Engine["play"] = (trial) =>
+    Promise.resolve(playedOf(PASSES, { ...trial, hints }));
+  const { lines } = await search(engineOf(() => PASSES, { play }));
+  assertEquals(lines.slice(1), ["Hint: in seed 1, they differ."]);
+});
+
 Deno.test("a pass with statistics counts its changes of leader, and warns of few", async () => {
   const linesWith = async (leaders: string[]) => {
     const takeovers = leaders.map((node, atUs) => ({ node, atUs }));

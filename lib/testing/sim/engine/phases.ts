@@ -159,10 +159,14 @@ export class Phases {
     return drainMs > 0 && this.#extend(drainMs, MAX_DRAIN_ROUNDS);
   }
 
-  /** Extends the phase if work that must end is unfinished. Returns whether it did. */
+  /**
+   * Extends the phase if work that must end is unfinished, including the set-up of
+   * a node that has just restarted. Returns whether it did.
+   */
   #extendOvertime(): boolean {
     const isNeeded = this.#processes.some((process) =>
-      process.describeUnfinishedWork() !== undefined
+      process.describeUnfinishedWork() !== undefined ||
+      this.#parts.setUp.describeMissingReply(process.id) !== undefined
     );
     return isNeeded && this.#extend(OVERTIME_STEP_MS, MAX_OVERTIME_ROUNDS);
   }

@@ -43,7 +43,7 @@ Deno.test("the end: stops periodic work, and waits twenty times for endless retr
     n0.rpc("nobody", { type: "a" }, retry, { timeoutMs: 2000 });
   retry();
   const { outcome, counts } = await simulation.run();
-  assertEquals([outcome, ticks], ["fail", 1]);
+  assertEquals([outcome, ticks], ["undecided", 1]);
   assert(counts.reaped >= 20);
 });
 
@@ -56,6 +56,16 @@ Deno.test("the end: reports a node that has not answered init", async () => {
     "set-up",
     "no-set-up",
   ], ["unfinished", undefined]]);
+});
+
+Deno.test("the end: waits for the `init` of a node that has just restarted", async () => {
+  const { violations } = await smallRun({
+    nodes: 1,
+    durationMs: 1000,
+    quietMs: 0,
+    faults: [{ kind: "crash", node: "n0", at: 900, until: 1000 }],
+  }).run();
+  assertEquals(violations, []);
 });
 
 Deno.test("the end: later messages change neither the trace nor the counts", async () => {

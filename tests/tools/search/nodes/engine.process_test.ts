@@ -524,3 +524,12 @@ test("a seed says why a replica's `restore` never ran", async () => {
   });
   assertEquals(restoreGap, "'restore' never ran, as no command was applied");
 });
+
+test("a bug in Gyre leaves a user's seed without a verdict", async () => {
+  const { result } = await play((node) => {
+    echoes(node);
+    Object.defineProperty(node, "pendingCount", { value: 1 });
+  });
+  assertEquals([result.outcome, result.findings], ["unknown", []]);
+  match(result.failure ?? "", /^nothing-leaks: .* a bug in Gyre, not in your/);
+});
