@@ -230,7 +230,9 @@ export class ProcessTurns {
       const invariant = isMessage(line) ? "failures-contained" : "bad-input";
       if (isReplaced) {
         this.#world.reportMistake("receive", text, this.#process.id);
-      } else this.#reportViolation(invariant, text);
+      } else {
+        this.#reportViolation(invariant, text);
+      }
     }
   }
 

@@ -181,12 +181,25 @@ Deno.test("replicas: different results fail, and a label is not named as their c
   }
 });
 
+Deno.test("replicas: a result and an error are shown whole, with the rules", async () => {
+  const { text } = await simulate((_, node) => ({
+    read() {
+      if (node.nodeId === "n1") throw new RpcError(20, "no");
+      return { a: 1 };
+    },
+  }));
+  assertEquals(
+    text,
+    `replicas-agree: the replicas' results differ: at the end, read(null) returns {"a":1} on n0, but fails with error 20 "no" on n1. A result may depend only on the command or query and on the state, not on a clock, random numbers or the node's id. All replicas must start with the same state, each with its own, and only 'apply' and 'restore' may change it, not 'read', a handler or a timer`,
+  );
+});
+
 Deno.test("replicas: a different result of `apply` ends the run at once", async () => {
-  const { simulatedMs, violations } = await simulate((_, node) => ({
+  const { violations } = await simulate((_, node) => ({
     apply: () => node.nodeId,
   }));
   assertEquals(violations[0]?.nodes, ["n0", "n1"]);
-  assert(violations[0]!.atMs < 400, String(simulatedMs));
+  assert(violations[0]!.atMs < 400);
 });
 
 Deno.test("replicas: a `restore` that loses a part of the state is blamed", async () => {

@@ -68,6 +68,13 @@ Deno.test("the end: waits for the `init` of a node that has just restarted", asy
   assertEquals(violations, []);
 });
 
+Deno.test("the end: a bug in Gyre is marked, and is not the node's failure", async () => {
+  const { outcome, violations } = await smallRun({
+    setUp: (node) => Object.defineProperty(node, "pendingCount", { value: 1 }),
+  }).run();
+  assertEquals([outcome, violations[0]?.isGyreBug], ["undecided", true]);
+});
+
 Deno.test("the end: later messages change neither the trace nor the counts", async () => {
   const { simulation, n0, events } = await idleRun();
   const result = await simulation.run();
