@@ -207,6 +207,7 @@ export class ProcessObserver implements NodeObserver {
     this.#unfinishedWork = new UnfinishedWork();
     this.#timerCounts = { every: 0, after: 0 };
     this.#recentlyEndedRpcs.length = 0;
+    this.#isReaperTurn = false; // a process may exit in the middle of a turn
   }
 
   /** Called when a turn starts with a timer. */

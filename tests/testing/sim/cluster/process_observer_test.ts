@@ -59,6 +59,15 @@ Deno.test("ProcessObserver: ignores what a node does after its process has resta
   assertEquals([test.process.snapshot().pending, test.violations], [[], []]);
 });
 
+Deno.test("ProcessObserver: a timer of the previous process is no idle wake-up", async () => {
+  const test = await TestProcess.start();
+  test.nodeOptions.clock?.setTimer(() => test.process.kill(), 1);
+  await test.advance(1);
+  test.process.start();
+  await test.deliver({ type: "ping" });
+  assertEquals(test.violations, []);
+});
+
 Deno.test("ProcessObserver: a deadline shortens a timeout to whole milliseconds", async () => {
   const test = await TestProcess.start({ nodeOptions: { rpcTimeoutMs: 50 } });
   await test.advance(2);
