@@ -60,6 +60,7 @@ const WORKLOAD_METHODS: Record<WorkloadMethod, Partial<SimulationOptions>> = {
   final: {},
   latencies: {},
   check: {},
+  checkForHints: {},
   checkStored: { setUp: storingNode },
 };
 

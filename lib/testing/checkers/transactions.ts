@@ -33,6 +33,13 @@ export interface TransactionsOptions {
    */
   strictSerializable?: boolean;
   /**
+   * Whether the default requirements include that a node never forgets a value that
+   * it has confirmed or read.
+   *
+   * @default {true}
+   */
+  ownWrites?: boolean;
+  /**
    * Whether to report only what Maelstrom's checker, Elle, finds. Elle accepts
    * values that nobody wrote and some `internal` anomalies, and doesn't order
    * values by real time.
@@ -125,12 +132,14 @@ export function checkTransactions(
   const orders = orderByData(accesses, agreed);
   let agreementFindings: Finding[] = [];
   const usesDefaultRequirements = consistencyModels === undefined;
-  if (usesDefaultRequirements) {
+  if (usesDefaultRequirements && options.ownWrites !== false) {
     checklist.enable("own-writes", "monotonic");
     // `addSessionOrders` mutates `orders`, so it must run before the steps below.
     const reversals = addSessionOrders(accesses, orders);
     checklist.addAll("monotonic", reversals);
     checklist.addAll("own-writes", findMissedOwnWrites(accesses, orders));
+  }
+  if (usesDefaultRequirements) {
     agreementFindings = committed.some(({ final }) => final)
       ? toFindings("agreement", disagreements, passText)
       : noFinalRead("agreement");

@@ -163,15 +163,10 @@ export interface TestWorkload extends Workload {
    */
   checkCost?: number;
   /**
-   * Runs the checks that Maelstrom lacks. Called after `check`, with the same
-   * history.
-   */
-  checkBeyondMaelstrom?(history: readonly HistoryEntry[]): Finding[];
-  /**
    * Says what a valid history shows, such as "all 7 ids are different".
    *
    * @param checks The names of the checks that the run had evidence for.
-   * @param hints The failures of `checkBeyondMaelstrom`, which the summary must
+   * @param hints The failures of `checkForHints`, which the summary must
    *   not contradict.
    */
   summary(

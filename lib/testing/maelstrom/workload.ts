@@ -165,6 +165,13 @@ export interface Workload {
    */
   checkStored?(history: readonly HistoryEntry[]): Finding[];
   /**
+   * Makes stricter checks, whose failures are only hints. It runs after `check`,
+   * if nothing has failed.
+   *
+   * @param history All operations, in the order in which they were invoked.
+   */
+  checkForHints?(history: readonly HistoryEntry[]): Finding[];
+  /**
    * The kind of data, which selects the explanations of a failure: "set",
    * "counter", "registers", "logs", "transactions", "ids" or "callbacks". Set it
    * only if the operations are those of the built-in workload of that kind. If

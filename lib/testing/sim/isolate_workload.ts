@@ -65,6 +65,7 @@ export function isolateWorkload(workload: Workload): Workload {
     latencies: isolate("latencies"),
     check: isolate("check"),
     checkStored: isolate("checkStored"),
+    checkForHints: isolate("checkForHints"),
     replies: copyData(workload.replies),
     keepsClients: workload.keepsClients,
     repeatsFinal: workload.repeatsFinal,

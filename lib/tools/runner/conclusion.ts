@@ -119,7 +119,7 @@ export function findHints(
   const isTooLarge = countResultElements(history) > MAX_HINT_SIZE;
   if (isTooLarge || !isComplete(history)) return [];
   const findings = [
-    ...workload.checkBeyondMaelstrom?.(history) ?? [],
+    ...workload.checkForHints?.(history) ?? [],
     ...checkEachTypeSucceeds(history)
       .filter((finding) => isOptional(finding, workload)),
   ];

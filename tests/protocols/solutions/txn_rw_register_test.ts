@@ -17,7 +17,10 @@ import { Trials } from "./trials.ts";
 
 type Txn = [f: "r" | "w", key: number, value: number | null][];
 
-const trials = new Trials(txnRwRegisterWorkload);
+const trials = new Trials({
+  ...txnRwRegisterWorkload,
+  check: (history) => checkTransactions(history),
+});
 
 /** Executes a transaction on registers and returns its results. */
 function execute(registers: Map<number, number>, txn: Txn): Txn {

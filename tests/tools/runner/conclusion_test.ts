@@ -80,7 +80,7 @@ Deno.test("a type without a success fails a test, but is only a hint if it is op
 
 Deno.test("hints are the failures of the stricter checks, in histories of up to a million elements", () => {
   const workload = workloadWith({
-    checkBeyondMaelstrom: () => [FAILED, { ...FAILED, outcome: "pass" }],
+    checkForHints: () => [FAILED, { ...FAILED, outcome: "pass" }],
   });
   const hintsFor = (length: number) =>
     findHints(workload, historyOf({ result: Array(length) }, {}));

@@ -221,7 +221,7 @@ export function callbacksTest(options: WorkloadOptions): TestWorkload {
     seekEvidence: (history) =>
       seekCalls({ check: () => check(history), fire, target, withTolerance }),
     // The exercise doesn't say how to report the number, so a wrong one is only a hint.
-    checkBeyondMaelstrom() {
+    checkForHints() {
       const events = callbackEvents();
       return [...checkNumber(events), ...checkScanErrors(events)];
     },

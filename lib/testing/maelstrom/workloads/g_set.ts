@@ -86,7 +86,7 @@ export function setTest(
     checksOnlyFinalReads: true,
     // A missing element may still arrive before the final reads.
     isProvisional: () => true,
-    checkBeyondMaelstrom: (history) => checkSet(history, { ownWrites: true }),
+    checkForHints: (history) => checkSet(history, { ownWrites: true }),
     missingEvidence: (history) =>
       countAcknowledged(history, "add") === 0 ? "no-write" : undefined,
     summary(history) {

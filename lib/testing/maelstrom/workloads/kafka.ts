@@ -176,8 +176,15 @@ export const kafkaWorkload: Workload = {
     ]);
   },
   latencies: (history) => ({ "polls behind": measurePollLags(history) }),
-  check: (history) => checkLogs(history),
+  // No rule forbids a reply with further logs.
+  check: (history) =>
+    checkLogs(history).filter((found) => !isUnrequested(found)),
+  checkForHints: (history) => checkLogs(history).filter(isUnrequested),
 };
+
+function isUnrequested(finding: Finding): boolean {
+  return isFromCheck(finding, "unrequested");
+}
 
 /** Creates the `kafka` workload for `gyre test`. */
 export function kafkaTest(options: WorkloadOptions): TestWorkload {
@@ -207,7 +214,7 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
     check: checkLikeMaelstrom,
     // A later poll may still return a message that no client has seen yet.
     isProvisional: (finding) => isFromCheck(finding, "unseen"),
-    checkBeyondMaelstrom(history) {
+    checkForHints(history) {
       // Unlike Maelstrom's tests, a short run often polls a log that nobody
       // writes to.
       const emptyLogFindings = options.isShort

@@ -100,7 +100,7 @@ export function linKvTest(options: WorkloadOptions): TestWorkload {
       checkRegisters(history, undefined, {
         checkRefusals: options.forcesElections === true,
       }),
-    checkBeyondMaelstrom: (history) =>
+    checkForHints: (history) =>
       checkRegisters(history, undefined, { checkRefusals: true }),
     missingEvidence(history) {
       const hasOnlyWrites =

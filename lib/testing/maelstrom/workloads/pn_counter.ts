@@ -63,8 +63,7 @@ export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
     },
     check: checkFinalSums,
     checksOnlyFinalReads: true,
-    checkBeyondMaelstrom: (history) =>
-      checkCounter(history, { ownWrites: true }),
+    checkForHints: (history) => checkCounter(history, { ownWrites: true }),
     missingEvidence: (history) =>
       history.some(hasChangedCounter) ? undefined : "no-write",
     summary: (history) => summarize(history, nodeIds),

@@ -124,7 +124,7 @@ export function transactionsTest(
       return { f: "txn", value };
     },
     check: (history) => check(history, { consistencyModels, likeElle: true }),
-    checkBeyondMaelstrom: (history) => check(history, { consistencyModels }),
+    checkForHints: (history) => check(history, { consistencyModels }),
     keepsClient: () => true,
     withNewValues(txn, newValue) {
       const withNewValue = ([type, key]: TxnOperation): TxnOperation => {

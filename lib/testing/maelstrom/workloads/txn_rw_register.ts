@@ -16,7 +16,12 @@ const REGISTERS: TransactionKind = {
 };
 
 /** The workload `txn-rw-register`: read-committed transactions over registers. */
-export const txnRwRegisterWorkload: Workload = transactionsWorkload(REGISTERS);
+export const txnRwRegisterWorkload: Workload = {
+  ...transactionsWorkload(REGISTERS),
+  // Read committed allows stale reads, even of a node's own writes.
+  check: (history) => checkTransactions(history, { ownWrites: false }),
+  checkForHints: (history) => checkTransactions(history),
+};
 
 /** Creates the `txn-rw-register` workload for `gyre test`. */
 export function txnRwRegisterTest(options: WorkloadOptions): TestWorkload {

@@ -26,7 +26,7 @@ export function uniqueIdsTest(): TestWorkload {
     ...uniqueIdsWorkload,
     keepsClient: () => true,
     checkCost: 0.2, // the transaction checker costs 1
-    checkBeyondMaelstrom: checkIdsComparable,
+    checkForHints: checkIdsComparable,
     missingEvidence: (history) =>
       countAcknowledged(history) === 1 ? "one-id" : undefined,
     summary: (history) => `all ${countAcknowledged(history)} ids are different`,

@@ -245,7 +245,7 @@ export class Phases {
     const findings = addCause(ofHistory, replicas.describeFinalFailure());
     const { finding, hint } = this.#checkSnapshots(findings);
     this.#findings = addCause(findings, finding);
-    this.#hints = [replicas.describeHint(), hint]
+    this.#hints = [replicas.describeHint(), hint, this.#findWorkloadHint()]
       .filter((hint) => hint !== undefined);
     for (const { check, outcome, text, ...facts } of this.#findings) {
       if (outcome === "fail") {
@@ -262,6 +262,16 @@ export class Phases {
     }
     const gaps = recorder.hasViolations ? [] : replicas.describeGaps();
     return [...checkHistory(clients.history), ...gaps];
+  }
+
+  #findWorkloadHint(): Hint | undefined {
+    const { workload, clients } = this.#parts;
+    if (this.#isHistoryCutShort || this.#findings.some(isFailure)) {
+      return undefined;
+    }
+    const found = workload?.checkForHints?.(clients.history).find(isFailure);
+    return found &&
+      { check: found.check, text: `${found.check}: ${found.text}` };
   }
 
   #checkSnapshots(otherFindings: readonly Finding[]): SnapshotVerdict {

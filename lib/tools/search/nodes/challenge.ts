@@ -80,8 +80,13 @@ export function challengeOptions(
  * leaves out the simulator's probes of node state, which Maelstrom lacks.
  */
 function withMaelstromChecks(test: TestOptions, demands: Demands): Workload {
-  const { probe: _probe, checkStored: _checkStored, final, ...requests } =
-    scenarioNamed(test.workload).workload;
+  const {
+    probe: _probe,
+    checkStored: _checkStored,
+    checkForHints: _checkForHints,
+    final,
+    ...requests
+  } = scenarioNamed(test.workload).workload;
   const hasFinal = createWorkload(test.workload, test).final !== undefined;
   const check = (history: readonly HistoryEntry[]): Finding[] => {
     const checker = createWorkload(test.workload, test);

@@ -117,7 +117,7 @@ Deno.test("callbacks workload: a wrong number is a hint, unless replies are aime
     const callbackEvents =
       () => [{ kind: "scan" as const, result, calls: 2, allCalls: 2 }];
     const workload = create("callbacks", { callbackEvents, aimsAtReaper });
-    return [workload.check([]), workload.checkBeyondMaelstrom!([])].map((
+    return [workload.check([]), workload.checkForHints!([])].map((
       findings,
     ) => findings.find(({ check }) => check === "reported-number")?.outcome);
   };
@@ -143,7 +143,7 @@ Deno.test("callbacks workload: a pass claims the calls only if it has checked th
 Deno.test("callbacks workload: an error that the program has caught is a hint", () => {
   const callbackEvents =
     () => [{ kind: "caught-error" as const, text: "KeyError: 4", place: null }];
-  const hints = create("callbacks", { callbackEvents }).checkBeyondMaelstrom!(
+  const hints = create("callbacks", { callbackEvents }).checkForHints!(
     [],
   );
   assertEquals(hints.map(({ outcome, detail }) => [outcome, detail]), [[

@@ -45,7 +45,7 @@ Deno.test("set workloads: all final reads count, or else the last other one", ()
   assertEquals(lost(add(1), read(1), read(1), read()), [1]);
   assertNoProblems(check(add(1), read(), read(), read(1, 1, 9)));
   assertEquals(
-    create("g-set").checkBeyondMaelstrom?.(historyOf([add(1), read()]))[0]
+    create("g-set").checkForHints?.(historyOf([add(1), read()]))[0]
       ?.kind,
     "stale-read",
   );

@@ -93,7 +93,7 @@ Deno.test("kafka workload: only Maelstrom's checks decide, and a short test may 
     "unseen",
   ]);
   const failures = (options: { isShort: boolean }) =>
-    create("kafka", options).checkBeyondMaelstrom?.(historyOf([poll(0, [])]))
+    create("kafka", options).checkForHints?.(historyOf([poll(0, [])]))
       .filter((
         { outcome },
       ) => outcome !== "pass").length;

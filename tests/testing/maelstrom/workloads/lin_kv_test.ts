@@ -68,7 +68,7 @@ Deno.test("lin-kv workload: writes alone prove nothing, and a wrong null is only
     "the history of 2 operations is linearizable",
   );
   assertNoProblems(test.check(history));
-  const hints = test.checkBeyondMaelstrom?.(history);
+  const hints = test.checkForHints?.(history);
   assertEquals(hints?.[0]?.outcome, "fail");
   assertEquals(
     test.summary(history, undefined, hints),

@@ -36,7 +36,7 @@ Deno.test("counter workloads: each has its own share of reads, and range of addi
 
 Deno.test("counter workloads: only final reads decide, and a stale one before is a hint", () => {
   const stale = historyOf([add(1), { f: "read", result: 0 }]);
-  assertEquals(test.checkBeyondMaelstrom?.(stale)[0]?.kind, "wrong-sum");
+  assertEquals(test.checkForHints?.(stale)[0]?.kind, "wrong-sum");
   assertEquals(test.check(historyOf([{ f: "read", result: 9 }])), []);
   assertEquals(test.check(historyOf([add(1), final(0)]))[0]?.kind, "wrong-sum");
 });
