@@ -9,7 +9,7 @@ import { topology } from "../../../testing/maelstrom/topology.ts";
 import { isGyreOnlyWorkload } from "../../../testing/maelstrom/workloads.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { Random } from "../../../util/random.ts";
-import type { Machine } from "../../process/machine.ts";
+import type { Machine, Usage } from "../../process/machine.ts";
 import { inTurn } from "../../runner/in_turn.ts";
 import { type SentMessage, TestNetwork } from "../../runner/network.ts";
 import { Processes } from "../../runner/processes.ts";
@@ -66,8 +66,8 @@ export class Experiment {
   readonly #processes: Processes;
   readonly #client: string;
   readonly #counts: Counts = noCounts();
-  #pausedMs = 0;
-  #isPaused = false;
+  #restedMs = 0;
+  #isResting = false;
 
   /**
    * Sets up one node with its network, but doesn't start it yet.
@@ -156,26 +156,32 @@ export class Experiment {
     ms = Math.max(MIN_STEP_MS, this.#ms * STEP_SHARE),
   ): Promise<Sample> {
     await this.#machine.time.sleep(ms);
-    const usage = this.#processes.get(this.#node)?.usage?.();
-    if (!usage) {
-      throw new Error("only a started node in virtual time has a size");
-    }
-    const sample = { ms: this.#ms, ...usage, ...this.#counts };
+    const sample = { ms: this.#ms, ...this.#usage, ...this.#counts };
     this.samples.push(sample);
     return sample;
   }
 
   /**
-   * Suspends the node so that its timeouts expire. The samples' times don't
-   * include the pause.
+   * Suspends the node so that its timeouts expire, while it can't open further
+   * handles. Its peers are silent anyway. The samples' times don't include the
+   * pause.
    */
   async pause(ms: number): Promise<void> {
-    this.#isPaused = true;
     this.#processes.get(this.#node)?.signal("SIGSTOP");
-    await this.#machine.time.sleep(ms);
+    await this.rest(ms);
     this.#processes.get(this.#node)?.signal("SIGCONT");
-    this.#isPaused = false;
-    this.#pausedMs += ms;
+  }
+
+  /**
+   * Lets time pass without requests, and returns the node's usage. The samples'
+   * times don't include the rest.
+   */
+  async rest(ms: number): Promise<Usage> {
+    this.#isResting = true;
+    await this.#machine.time.sleep(ms);
+    this.#isResting = false;
+    this.#restedMs += ms;
+    return this.#usage;
   }
 
   async close(): Promise<void> {
@@ -184,9 +190,15 @@ export class Experiment {
     this.#machine.close();
   }
 
-  /** The virtual time for which the node has run, without pauses. */
+  get #usage(): Usage {
+    const usage = this.#processes.get(this.#node)?.usage?.();
+    if (usage) return usage;
+    throw new Error("only a started node in virtual time has a size");
+  }
+
+  /** The virtual time for which the node has run, without pauses and rests. */
   get #ms(): number {
-    return Math.round(this.#machine.time.nowUs() / 1000) - this.#pausedMs;
+    return Math.round(this.#machine.time.nowUs() / 1000) - this.#restedMs;
   }
 
   /**
@@ -202,7 +214,7 @@ export class Experiment {
     const gapMs = chooseGap(this.#counts.unanswered - before);
     const burst = Math.min(Math.ceil(BURST.mostMs / gapMs), BURST.requests);
     for (;;) {
-      for (let i = 0; i < burst && !this.#isPaused; i++) {
+      for (let i = 0; i < burst && !this.#isResting; i++) {
         this.#sendRequest(inTurn(repeated, this.#counts.requests));
       }
       await time.sleep(burst * gapMs);

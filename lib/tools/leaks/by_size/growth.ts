@@ -107,7 +107,11 @@ export function findPlateau(samples: readonly Sample[]): Plateau | undefined {
     largestRise(lows, "threads") <= SPARE_THREADS &&
     largestRise(lows, "files") === 0;
   if (!isFlat) return undefined;
-  return { from: lows[0], to, visibleBytes: risenBytes + freeBytes };
+  // The bound must also hold for the chart, whose last sample may have garbage.
+  const [from] = lows;
+  const plottedRise = lastItem(samples).bytes - from.bytes;
+  const visibleBytes = Math.max(risenBytes + freeBytes, plottedRise + 1);
+  return { from, to, visibleBytes };
 }
 
 function isLongEnough(samples: readonly Sample[]): samples is Samples {

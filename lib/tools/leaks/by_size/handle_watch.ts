@@ -31,6 +31,13 @@ export class HandleWatch {
     return sample[this.resource] >= this.#pauseAt;
   }
 
+  /** Records that timeouts have released handles, and allows twice the last peak. */
+  startOver(peak: Sample, after: Sample): void {
+    this.#baseline = after;
+    this.#samplesAfterPauses = [];
+    this.#pauseAt = 2 * peak[this.resource];
+  }
+
   /**
    * Records the samples before and after a pause. Returns the growth once the
    * handles have outlasted three pauses in a row.
@@ -40,11 +47,7 @@ export class HandleWatch {
     const previous = this.#samplesAfterPauses.at(-1) ?? this.#baseline;
     const retainedGain = after[resource] - previous[resource];
     if (retainedGain < HANDLE_GAIN_BEFORE_PAUSE) {
-      // The timeouts released handles. Start over, and allow twice the last
-      // peak.
-      this.#baseline = after;
-      this.#samplesAfterPauses = [];
-      this.#pauseAt = 2 * before[resource];
+      this.startOver(before, after);
       return undefined;
     }
     const [first, second] = this.#samplesAfterPauses;

@@ -28,6 +28,8 @@ import { type Comparison, findDriver, judgePlateau } from "./rules.ts";
 const PAUSE_MS = 300_000;
 /** The time that a node gets after a pause to act on its expired timeouts. */
 const AFTER_PAUSE_MS = 100;
+/** The time between two looks at a node that runs without requests. */
+const REST_MS = 1000;
 /**
  * The run without requests resembles the first run if it exceeds this fraction
  * of that run's usage and growth.
@@ -172,9 +174,12 @@ export class SizeRun {
         pausedAtMs = sample.ms;
         const after = await this.#step(experiment, AFTER_PAUSE_MS);
         const handleGrowth = watch.addPause(sample, after);
-        if (handleGrowth) {
-          return { resource: watch.resource, growth: handleGrowth };
+        if (!handleGrowth) continue;
+        const { resource } = watch;
+        if (await keepsHandles(experiment, resource, handleGrowth)) {
+          return { resource, growth: handleGrowth };
         }
+        watch.startOver(after, await this.#step(experiment));
       }
       const growth = findLastingGrowth(experiment.samples);
       if (growth && beginsLongAfterPause(growth, pausedAtMs)) {
@@ -235,6 +240,25 @@ export class SizeRun {
 }
 
 /**
+ * Whether a node keeps its handles while it runs without requests. A pause
+ * can't show that: a timeout that counts ticks doesn't expire in one.
+ */
+async function keepsHandles(
+  experiment: Experiment,
+  resource: keyof Usage,
+  [, middle, to]: Growth,
+): Promise<boolean> {
+  const gain = to[resource] - middle[resource];
+  for (let ms = 0; ms < PAUSE_MS; ms += REST_MS) {
+    const count = (await experiment.rest(REST_MS))[resource];
+    if (count <= middle[resource]) return false;
+    // The node's timers go on opening handles, which must not exhaust the machine.
+    if (count >= to[resource] + gain) break;
+  }
+  return true;
+}
+
+/**
  * Whether a growth begins too late to be an effect of the last pause. A correct
  * node frees its pending callbacks after a pause, and then accumulates new
  * ones. That must not count as a leak.
@@ -256,6 +280,11 @@ function findLeakyLibrary(
   );
 }
 
+/**
+ * Reports memory, threads or files that have kept growing.
+ *
+ * Promise: Without new data, a node whose peers never answer doesn't keep growing. Source: docs/solutions/gyre-leaks.md#languages
+ */
 function createLeak(
   { resource, growth: [from, , to] }: Growing,
   driver: Driver,

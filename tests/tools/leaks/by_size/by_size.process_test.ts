@@ -109,6 +109,21 @@ test("by size: threads leak if they outlast three pauses", async () => {
   );
 });
 
+test("by size: files whose timeout counts ticks don't leak, although they outlast the pauses", async () => {
+  const program = node(({ usage, every }) => {
+    const openedInTick = [0];
+    every(1000, () => {
+      openedInTick.unshift(0);
+      usage.files -= openedInTick.splice(20)[0] ?? 0;
+    });
+    return () => {
+      usage.files++;
+      openedInTick[0]!++;
+    };
+  });
+  match(await runBySize(program), /^no-leak /);
+});
+
 test("by size: a node that grows too fast, or prints a wrong line, gets no verdict", async () => {
   match(
     await runBySize(retrying(({ usage }) => usage.bytes += 500 * MB)),
