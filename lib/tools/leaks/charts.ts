@@ -3,14 +3,19 @@ import { groupBy } from "../../util/group_by.ts";
 import type { Html } from "../../util/html.ts";
 import { idOf } from "./by_line/probes.ts";
 import type { Question } from "./by_line/questions.ts";
-import { isLineSample, levelOf, type LineSample } from "./by_line/samples.ts";
+import {
+  excessOf,
+  isLineSample,
+  levelOf,
+  type LineSample,
+} from "./by_line/samples.ts";
 import { TOPICS } from "./by_line/words/facts.ts";
 import {
   MAX_SITES,
   siteLocation,
   withoutRepeats,
 } from "./by_line/words/sites.ts";
-import { drawChart, type Point } from "./line_chart.ts";
+import { type Curve, drawChart, type Point } from "./line_chart.ts";
 import type { Sample } from "./sample.ts";
 import type { GrownSite, Leak, LeakResult, Verdict } from "./verdict.ts";
 
@@ -30,8 +35,22 @@ const AXES = {
   time: { field: "ms", title: "virtual minutes", divisor: 60_000 },
 } as const satisfies Record<string, Axis>;
 
+/** The data of a chart. */
+export interface Chart {
+  yTitle: string;
+  xTitle: string;
+  curves: readonly Curve[];
+}
+
+/** Draws the charts for a run. */
+export function growthCharts(result: LeakResult): Html[] {
+  return chartsOf(result).map(({ yTitle, xTitle, curves }) =>
+    drawChart(yTitle, xTitle, curves)
+  );
+}
+
 /** Returns the charts for a run, or none if the run has too few samples. */
-export function growthCharts({ verdict, samples, byLine }: LeakResult): Html[] {
+export function chartsOf({ verdict, samples, byLine }: LeakResult): Chart[] {
   if (samples.length < 2) return [];
   if (!byLine) return sizeCharts(verdict, samples);
   const lineSamples = samples.filter(isLineSample);
@@ -41,7 +60,7 @@ export function growthCharts({ verdict, samples, byLine }: LeakResult): Html[] {
 }
 
 /** Charts one node's total memory, and its threads or files if those leak. */
-function sizeCharts(verdict: Verdict, samples: readonly Sample[]): Html[] {
+function sizeCharts(verdict: Verdict, samples: readonly Sample[]): Chart[] {
   const leak = verdict.verdict === "leak" ? verdict : undefined;
   const x = chooseXAxis(leak?.per, samples);
   const resource = leak?.resource ?? "bytes";
@@ -52,7 +71,11 @@ function sizeCharts(verdict: Verdict, samples: readonly Sample[]): Html[] {
     const points = samples.map((sample): Point => {
       return [valueOn(x, sample), valueOn(y, sample)];
     });
-    return drawChart(y.title, x.title, [{ label: "", points }]);
+    return {
+      yTitle: y.title,
+      xTitle: x.title,
+      curves: [{ label: "", points }],
+    };
   });
 }
 
@@ -73,13 +96,22 @@ function chooseXAxis(per: Leak["per"], samples: readonly Sample[]): Axis {
   return wasStillSending ? AXES.messages : AXES.time;
 }
 
-/** Charts all live memory, with a curve for each condition that was tested. */
-function totalsChart(samples: readonly LineSample[]): Html {
-  const curves = Object.entries(TOPICS).map(([question, label]) => ({
-    label,
-    points: plot(samples, question, ({ bytes }) => bytes),
-  }));
-  return drawChart("Live memory in kB", "rounds", curves);
+/**
+ * Charts the memory that a pass is about, with a curve for each condition that
+ * was tested. A curve with a control leaves out the control's data, as the
+ * verdict does.
+ */
+function totalsChart(samples: readonly LineSample[]): Chart {
+  const curves = Object.entries(TOPICS).map(([question, topic]) => {
+    const hasControl = samples.some((sample) =>
+      sample.question === question && sample.control
+    );
+    return {
+      label: hasControl ? `${topic}, minus the same run without them` : topic,
+      points: plot(samples, question, excessOf),
+    };
+  });
+  return { yTitle: "Live memory in kB", xTitle: "rounds", curves };
 }
 
 /**
@@ -90,18 +122,15 @@ function sitesChart(
   samples: readonly LineSample[],
   question: Question,
   sites: readonly GrownSite[],
-): Html {
+): Chart {
   const groups = [...groupBy(withoutRepeats(sites), curveLabel)];
   const curves = groups.slice(0, MAX_SITES).map(([label, group]) => {
     const bytesIn = (sample: LineSample) =>
       group.reduce((sum, site) => sum + levelOf(idOf(site), sample), 0);
     return { label, points: plot(samples, question, bytesIn) };
   });
-  return drawChart(
-    "Growing memory in kB",
-    `rounds with ${TOPICS[question]}`,
-    curves,
-  );
+  const xTitle = `rounds with ${TOPICS[question]}`;
+  return { yTitle: "Growing memory in kB", xTitle, curves };
 }
 
 function curveLabel(site: GrownSite): string {
@@ -112,7 +141,6 @@ function curveLabel(site: GrownSite): string {
 
 /**
  * Returns a point in kB for each sample of a question (a tested condition).
- * Skips the samples of rounds without requests.
  */
 function plot(
   samples: readonly LineSample[],
@@ -120,6 +148,6 @@ function plot(
   bytesIn: (sample: LineSample) => number,
 ): Point[] {
   return samples
-    .filter((sample) => sample.question === question && !sample.isQuiet)
+    .filter((sample) => sample.question === question)
     .map((sample) => [sample.rounds, Math.max(0, bytesIn(sample)) / 1000]);
 }

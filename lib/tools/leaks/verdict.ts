@@ -148,7 +148,7 @@ export interface NoLeak {
   bytes: number;
   /**
    * The smallest leak that the run would have shown, in bytes for each of those
-   * messages.
+   * messages. The memory in the report's chart has risen by less.
    */
   smallestLeak: number;
 }

@@ -23,7 +23,7 @@ export async function assertVerdicts(seeds: readonly number[]): Promise<void> {
       nodes: random.pick([2, 3, 3, 5]),
       isSampled: random.chance(0.25),
       tableLimit: 300,
-      steps: 100_000,
+      steps: 300_000,
     };
     const { verdict, text } = await experiment(programOf(traits), setting);
     if (verdict.verdict === "unknown") continue;

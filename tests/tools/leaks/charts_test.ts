@@ -59,7 +59,7 @@ Deno.test("charts: a leak by size is drawn against the thing that it grows with"
   ]);
 });
 
-Deno.test("charts: growing sites get a curve each, without the quiet rounds", () => {
+Deno.test("charts: growing sites get a curve each, which includes the wait", () => {
   const sites = [
     { file: "a<.py", line: 1, unit: "task" },
     { name: "B", variable: "v" },
@@ -77,7 +77,7 @@ Deno.test("charts: growing sites get a curve each, without the quiet rounds", ()
     lineSample({ question: "healthy", bytes: 1000 }),
     lineSample({ live: live(1000), control: live(1500) }),
     lineSample({ rounds: 2, bytes: 2000, live: live(2000) }),
-    lineSample({ rounds: 4, isQuiet: true, live: live(9000) }),
+    lineSample({ rounds: 4, isQuiet: true, bytes: 2000, live: live(2000) }),
   ];
   const grown = sites.map((site) => ({ ...site, objects: 1, bytes: 1 }));
   const [ofSites, ofAll] = [grown, []].flatMap((sites) =>
@@ -93,13 +93,13 @@ Deno.test("charts: growing sites get a curve each, without the quiet rounds", ()
       "Growing memory in kB against rounds with lost messages",
       "Live memory in kB against rounds",
     ], [
-      "295.0,230.0 540.0,230.0 | --accent | 33 | a&lt;.py:1 task",
-      "295.0,230.0 540.0,158.3 | --mark | 51 | B v",
-      "295.0,230.0 540.0,86.7 | --good | 69 | C in a library",
-      "295.0,230.0 540.0,15.0 | --bad | 87 | D ",
+      "172.5,230.0 295.0,230.0 540.0,230.0 | --accent | 33 | a&lt;.py:1 task",
+      "172.5,230.0 295.0,158.3 540.0,158.3 | --mark | 51 | B v",
+      "172.5,230.0 295.0,86.7 540.0,86.7 | --good | 69 | C in a library",
+      "172.5,230.0 295.0,15.0 540.0,15.0 | --bad | 87 | D ",
     ], [
-      "295.0,230.0 540.0,15.0 | --accent | 33 | lost messages",
-      "295.0,122.5 | --mark | 51 | a healthy cluster",
+      "172.5,230.0 295.0,15.0 540.0,15.0 | --accent | 33 | lost messages, minus the same run without them",
+      "172.5,122.5 | --mark | 51 | a healthy cluster",
     ]],
   );
 });

@@ -32,7 +32,7 @@ Deno.test("leaks: a leak has its evidence, a chart, and a row among the stored r
   );
   match(
     stdout,
-    /^Leak: each RPC that gets no reply leaves 1 callback behind, even after .*\n {2}main\.py:\d+ +callbacks +([\d,]+) callbacks after \1 lost RPCs\n(.*\n)*The run had 3 nodes, and a run with all 5 confirmed it\. A table .*\nDetails: store\/latest\/index.html {4}Repeat: add --seed 7, before any --\n$/,
+    /^Leak: each RPC that gets no reply leaves 1 callback behind, even after .*\n {2}main\.py:\d+ +callbacks +([\d,]+) callbacks after \1 lost RPCs\n(.*\n)*The run had 3 nodes, and a run with all 5 confirmed it\. A table .*\nGyre waited 600 s .*\nDetails: store\/latest\/index.html {4}Repeat: add --seed 7, before any --\n$/,
   );
   assertEquals(code, 1);
   const report = project.read("store/latest/index.html");

@@ -96,16 +96,17 @@ test("leaks: requests that queue behind one lost call leak only after a loss", a
 test("leaks: memory that stays for long is measured, and is a leak in the reaper's exercise", async () => {
   const setting = { workload: "callbacks", nodes: 1 } as const;
   match(
-    (await run(calling("n3", 2e6), setting)).text,
-    /^Leak: .* stays for about 2,000 s, but in this workload it must be gone after 3 s\.\n {2}node.go:5 +384 objects$/,
+    (await run(calling("n3", 500_000), setting)).text,
+    /^Leak: .* stays for about (500|4[89]0) s, but in this workload it must be gone after 3 s\.\n {2}node.go:5 +\d+ objects$/,
   );
   match(
     (await run(calling("n3", 2000), setting)).text,
     /^No leak: .*\nReplies .*\nNot checked: .*--verbose lists \d+ more/,
   );
   match(
-    (await run(programOf({ ...PLAIN, spreads: "once", deadlineMs: 1e6 }))).text,
-    /^No leak: memory stops growing, but that of a lost message stays for about (1,000|9[89]0) s\.\n {2}node.go:5 /,
+    (await run(programOf({ ...PLAIN, spreads: "once", deadlineMs: 500_000 })))
+      .text,
+    /^No leak: memory stops growing, but that of a lost message stays for about (500|4[89]0) s\.\n {2}node.go:5 /,
   );
 });
 

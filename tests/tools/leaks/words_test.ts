@@ -337,6 +337,7 @@ Deno.test("words: a leak with loss is compared with the run without it", () => {
       "  Callback    40 tasks after 30 requests",
       "The same run without loss kept 2 tasks there.",
       "The run had 3 nodes. A run with all 5 could not confirm it, as interrupted.",
+      "Gyre waited 60 s for deadlines: a longer one can look like a leak.",
     ],
   );
   assertEquals(
@@ -351,6 +352,7 @@ Deno.test("words: a leak with loss is compared with the run without it", () => {
       "  Callback    40 objects",
       "Maelstrom's services always answer, so this leak fails the run only with --strict.",
       "The run had 3 nodes.",
+      "Gyre waited 60 s for deadlines: a longer one can look like a leak.",
     ],
   );
 });
@@ -474,7 +476,9 @@ Deno.test("words: a pass lists what it has tried, and what it has not", () => {
     "requests to services that get no reply (in that run, the program sent too little to tell)",
     "late or repeated replies of peers (in that run, interrupted)",
     "late or repeated replies of services (they come after that run).",
-  ], ["replies that are only seconds late."]]);
+  ], [
+    "replies that are only seconds late, or miss a timeout of more than 65 s.",
+  ]]);
   assertEquals(
     withProbe(PASS, {
       withSilentServices: {

@@ -2,7 +2,8 @@
  * Runs a cluster of nodes for a leak check, and measures its memory. A probe is
  * code inside each node that reports the live memory of every site (usually a
  * source line). The cluster runs in rounds, each of which is a fixed sequence
- * of phases with given requests and network faults.
+ * of phases with given requests and network faults. Those are the only faults:
+ * the nodes are never suspended, and their clocks never jump.
  */
 import type { Message } from "../../../core/rpc/message.ts";
 import type { Operation } from "../../../testing/checkers/history.ts";
@@ -27,7 +28,7 @@ import { NetworkFaults } from "./network_faults.ts";
 import { Probes } from "./probes.ts";
 import { lengthOf, type Phase, PHASE_MS, type Round } from "./rounds.ts";
 import type { LineSample } from "./samples.ts";
-import { THRESHOLDS } from "./thresholds.ts";
+import { delayOf, THRESHOLDS } from "./thresholds.ts";
 import { Traffic } from "./traffic.ts";
 
 /** The memory and the message counters of a cluster at one moment. */
@@ -76,7 +77,6 @@ export class Cluster {
   #lastLossUs = 0;
   /** The number of new values so far. */
   #valuesWritten = 0;
-  #pausedMs = 0;
   /** Lets the frozen time advance again. */
   #unfreezeTime: (() => void) | undefined;
 
@@ -124,7 +124,7 @@ export class Cluster {
     });
     this.#network = network;
     // Held replies bypass the network, so that no fault hits them again.
-    this.held = new HeldReplies(machine.time, (reply) => {
+    this.held = new HeldReplies(machine.time, delayOf(options), (reply) => {
       const write = network.nodes.get(reply.dest);
       write?.(stringifyExact(reply), reply.src);
     });
@@ -165,7 +165,7 @@ export class Cluster {
     return this.#processes.get(first)?.log ?? [];
   }
 
-  /** The time since the last lost message, including pauses. */
+  /** The time since the last lost message. */
   get sinceLossMs(): number {
     return (this.#machine.time.nowUs() - this.#lastLossUs) / 1000;
   }
@@ -224,7 +224,7 @@ export class Cluster {
   /** Sends the requests of one round, and applies the round's faults. */
   async play(round: Round): Promise<void> {
     const { time } = this.#machine;
-    const { pace, nodeIds } = this.#options;
+    const { nodeIds } = this.#options;
     this.#activity = "rounds";
     this.#traffic.startRound();
     for (const phase of round) {
@@ -235,23 +235,19 @@ export class Cluster {
         this.#read(phase),
       ]);
       if (phase.releases) await this.held.release(phase.releases);
-      const { pauseMs = THRESHOLDS.deadlineMs.virtual } = phase;
-      // Only virtual time can skip a pause.
-      if (pace && pauseMs > 0) await this.#pause(pauseMs);
       await time.sleep(PHASE_MS.idle);
       this.#meter.addVirtualTime(nodeIds.length, lengthOf([phase]));
     }
   }
 
   /**
-   * Plays `count` rounds, and then measures the memory. Stops playing early if
+   * Plays rounds, and then measures the memory. Stops playing early if
    * the nodes have too many threads or files.
    */
   async measureAfter(
-    count: number,
-    round: Round,
+    rounds: readonly Round[],
   ): Promise<Measurement | undefined> {
-    for (let i = 0; i < count; i++) {
+    for (const round of rounds) {
       await this.play(round);
       if (isTooLarge({ bytes: 0, ...this.#countHandles() })) break;
     }
@@ -289,7 +285,7 @@ export class Cluster {
     probes.add({ unit: "thread" }, threads, threads * handleBytes);
     probes.add({ unit: "open file" }, files, files * handleBytes);
     return {
-      ms: Math.round(time.nowUs() / 1000) - this.#pausedMs,
+      ms: Math.round(time.nowUs() / 1000),
       bytes,
       threads,
       files,
@@ -367,17 +363,6 @@ export class Cluster {
         this.#sendRequest(connection, inTurn(repeated, i));
       }
     }
-  }
-
-  /**
-   * Suspends the nodes while the clock advances, so that their timeouts expire.
-   */
-  async #pause(ms: number): Promise<void> {
-    const { nodeIds } = this.#options;
-    for (const node of nodeIds) this.#processes.signal(node, "SIGSTOP");
-    await this.#machine.time.sleep(ms);
-    this.#pausedMs += ms;
-    for (const node of nodeIds) this.#processes.signal(node, "SIGCONT");
   }
 
   #countHandles(): { threads: number; files: number } {

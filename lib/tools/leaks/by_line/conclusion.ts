@@ -22,7 +22,7 @@ import { leakyLibraryOf } from "./probes.ts";
 import type { QuestionRun } from "./question_run.ts";
 import { isAboutReplies, type Question } from "./questions.ts";
 import { countEvents, hasLostMessages, type Span, spanOf } from "./samples.ts";
-import { visibleBytes } from "./sensitivity.ts";
+import { boundPerEvent } from "./sensitivity.ts";
 import { deadlineOf, THRESHOLDS } from "./thresholds.ts";
 
 /** The result of a leak check, without the nodes' log. */
@@ -64,7 +64,11 @@ function findRun(
   return runs.find(({ question }) => question === wanted);
 }
 
-/** Reports lingering memory as a leak, if the test limits the lifetime of callbacks. */
+/**
+ * Reports lingering memory as a leak, if the test limits the lifetime of callbacks.
+ *
+ * Promise: In the callback exercise, each callback is gone after 3 s. Source: docs/solutions/callback-exercise.md#the-callback-exercise
+ */
 function concludeLingering(
   runs: readonly QuestionRun[],
   facts: ByLine,
@@ -120,6 +124,11 @@ function collectFacts(
   return { ...facts, question: shown.question, sites };
 }
 
+/**
+ * Reports the sites that have kept growing in one of the questions.
+ *
+ * Promise: Without new data, no memory keeps growing in a healthy cluster, after lost messages, in an outage, or with late or repeated replies. Source: docs/solutions/gyre-leaks.md#what-gyre-tries
+ */
 function concludeLeak(
   run: QuestionRun,
   span: Span,
@@ -178,6 +187,6 @@ function judgePass(runs: readonly QuestionRun[]): NoLeak | NoVerdict {
   }
   const last = lastItem(samples);
   const messages = countEvents(last);
-  const smallestLeak = Math.ceil(visibleBytes(samples) / messages);
+  const smallestLeak = boundPerEvent(samples);
   return { verdict: "no-leak", messages, bytes: last.bytes, smallestLeak };
 }

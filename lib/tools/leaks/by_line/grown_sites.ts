@@ -10,7 +10,7 @@ import {
   changeOf,
   countRequests,
   gainOf,
-  lastThree,
+  lastTwo,
   type LineSample,
   siteOf,
   type Span,
@@ -72,9 +72,7 @@ export function dataSites(samples: readonly LineSample[]): GrownSite[] {
  * loss, and whose number doesn't grow.
  */
 export function stuckSites(samples: readonly LineSample[]): GrownSite[] {
-  // The last sample of a leak follows rounds without requests, so compare the
-  // two samples before it.
-  const latest = lastThree(samples);
+  const latest = lastTwo(samples.filter(({ isQuiet }) => !isQuiet));
   if (!latest) return [];
   const [before, busy] = latest;
   return Object.entries(busy.live).filter(([id, { site, objects }]) => {

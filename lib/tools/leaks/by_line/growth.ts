@@ -4,12 +4,14 @@
  * which gets the same requests but loses no messages.
  */
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
+import { isTable } from "./entries.ts";
 import {
   dataOf,
   gainOf,
   isInLeakyLibrary,
   type LineSample,
   mayBeData,
+  type Span,
 } from "./samples.ts";
 import { growthFloor } from "./sensitivity.ts";
 import { THRESHOLDS } from "./thresholds.ts";
@@ -72,12 +74,31 @@ function findGrownSites(
   // heartbeats would raise it, and hide the leaked callbacks.
   const libraryFloor = to.rpcs > 0 ? growthFloor(span, to.rpcs) : floor;
   return Object.keys(to.live).filter((id) => {
+    if (followsElections(id, span)) return false;
     const ownFloor = isInLeakyLibrary(id, to) ? libraryFloor : floor;
     const threshold = Math.max(ownFloor, noiseOf(id, to));
     return earlier.every((from) =>
       gainOf([id], from, to) - slackOf(id, from, to) >= threshold
     );
   });
+}
+
+/**
+ * Whether a site gains an object with each round of loss, and not with each lost
+ * message or RPC. A correct node may log each election, and the control has none.
+ */
+function followsElections(id: string, { from, to }: Span): boolean {
+  if (to.question !== "lost" || !mayBeData(id, to) || isTable(id, to)) {
+    return false;
+  }
+  const { objects: most, messagesEach } = THRESHOLDS.election;
+  const objects = gainOf([id], from, to, "objects");
+  const rounds = to.rounds - from.rounds;
+  const rpcs = to.rpcs - from.rpcs;
+  return objects >= THRESHOLDS.most * rounds &&
+    objects <= most * to.nodes * rounds &&
+    to.unanswered - from.unanswered >= messagesEach * objects &&
+    Math.abs(objects - rpcs) > THRESHOLDS.little * rpcs;
 }
 
 /** Returns how many bytes a site's size may vary by chance. */

@@ -1,7 +1,6 @@
 /** Keeps replies, in order to deliver them late or a second time. */
 import type { Message } from "../../../core/rpc/message.ts";
 import type { TestTime } from "../../process/machine.ts";
-import { THRESHOLDS } from "./thresholds.ts";
 
 /**
  * Replies arrive in small batches, because one burst would enlarge a node's
@@ -24,13 +23,19 @@ export class HeldReplies {
   /** The number of held replies that have been delivered. */
   released = 0;
   readonly #time: TestTime;
+  readonly #delayMs: number;
   readonly #deliver: (reply: Message) => void;
   #held: { reply: Message; dueUs: number }[] = [];
   #lastReleased: Message | undefined;
   #unusedId: number = FIRST_UNUSED_ID;
 
-  constructor(time: TestTime, deliver: (reply: Message) => void) {
+  constructor(
+    time: TestTime,
+    delayMs: number,
+    deliver: (reply: Message) => void,
+  ) {
     this.#time = time;
+    this.#delayMs = delayMs;
     this.#deliver = deliver;
   }
 
@@ -38,9 +43,9 @@ export class HeldReplies {
     return this.#held.length;
   }
 
-  /** Holds a reply for at least as long as the usual RPC timeouts last. */
+  /** Holds a reply for at least the delay. */
   add(reply: Message): void {
-    const dueUs = this.#time.nowUs() + THRESHOLDS.late.leastMs * 1000;
+    const dueUs = this.#time.nowUs() + this.#delayMs * 1000;
     this.#held.push({ reply, dueUs });
   }
 

@@ -12,7 +12,7 @@ import { noCounts } from "../sample.ts";
 import type { GrownSite, Lingering } from "../verdict.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Live } from "./probes.ts";
-import { lengthOf, PHASE_MS, type Round } from "./rounds.ts";
+import { IDLE, repeated, roundsIn } from "./rounds.ts";
 import {
   changeOf,
   countLost,
@@ -23,9 +23,6 @@ import {
 import { visibleBytes } from "./sensitivity.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
-const DEADLINE_MS = THRESHOLDS.deadlineMs.virtual;
-/** The time for which the nodes run in each phase, apart from pauses. */
-const RUNNING_MS = PHASE_MS.busy + PHASE_MS.idle;
 /**
  * Each wait lasts this fraction of the time since the last loss, so the result
  * is about that precise.
@@ -73,13 +70,12 @@ class SuspectWatch {
   }
 
   /**
-   * Runs phases without loss, each with a pause of `pauseMs`. Then removes and
+   * Lets the nodes run for `ms` without requests or faults. Then removes and
    * returns the suspects that were freed.
    */
-  async waitAndTakeFreed(phases: number, pauseMs: number): Promise<Freed[]> {
-    const idle = [{ loses: false, pauseMs }];
+  async waitAndTakeFreed(ms: number): Promise<Freed[]> {
     const measured = await this.#cluster.use(() =>
-      this.#cluster.measureAfter(phases, idle)
+      this.#cluster.measureAfter(repeated(roundsIn(ms, IDLE), IDLE))
     );
     // Without a new measurement, nothing counts as freed.
     const live = measured?.live ?? this.#lastSample.live;
@@ -97,29 +93,24 @@ class SuspectWatch {
  * most about as long as it took to collect the samples.
  *
  * @param samples The samples so far, which must have shown no leak.
- * @param round The round that produced the samples.
  */
 export async function findLingering(
   cluster: Cluster,
   samples: readonly LineSample[],
-  round: Round,
 ): Promise<Lingering | undefined> {
   if (!isNonEmpty(samples)) return undefined;
   const watch = new SuspectWatch(cluster, samples);
-  if (!watch.hasSuspects) return undefined;
-  // First let the nodes run without pauses. A backlog doesn't drain while they
-  // are suspended, and a timeout that counts ticks doesn't expire. Memory that
-  // is freed this early doesn't linger.
-  await watch.waitAndTakeFreed(DEADLINE_MS / RUNNING_MS, 0);
+  // Memory that stays for longer than the run would not have stopped growing.
+  const patienceMs = lastItem(samples).ms;
+  const { lingersMs } = THRESHOLDS;
+  if (!watch.hasSuspects || patienceMs <= lingersMs) return undefined;
+  await watch.waitAndTakeFreed(lingersMs);
 
-  const roundMs = lengthOf(round) + round.length * DEADLINE_MS;
-  const patienceMs = (lastItem(samples).rounds + 1) * roundMs;
   const sites: GrownSite[] = [];
   let stayMs = 0;
   while (watch.hasSuspects && cluster.sinceLossMs < patienceMs) {
     const fromMs = cluster.sinceLossMs;
-    const pauseMs = Math.round(STEP * fromMs) - RUNNING_MS;
-    const freed = await watch.waitAndTakeFreed(1, pauseMs);
+    const freed = await watch.waitAndTakeFreed(STEP * fromMs);
     for (const { excess, shareLeft } of freed) {
       sites.push(excess);
       // Entries expire at a constant rate, so extrapolate to the time when the

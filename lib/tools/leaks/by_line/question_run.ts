@@ -10,39 +10,50 @@ import { inTurn } from "../../runner/in_turn.ts";
 import { isTooLarge, type LeakOptions } from "../sample.ts";
 import { failureOf, type Lingering, type NoVerdict } from "../verdict.ts";
 import type { Cluster, Measurement } from "./cluster.ts";
-import { estimateEntries } from "./entries.ts";
+import { estimateEntries, isTable } from "./entries.ts";
 import { findLingering } from "./lingering.ts";
 import type { Held, Live } from "./probes.ts";
 import type { Question } from "./questions.ts";
 import {
   controlsOf,
   firstRoundOf,
-  lengthOf,
+  repeated,
   type Round,
   roundOf,
+  roundsIn,
+  waitOf,
   withoutFaults,
-  withoutRequests,
 } from "./rounds.ts";
 import { judge, type Judgement } from "./rule.ts";
 import {
+  gainOf,
   isInLeakyLibrary,
   lastThree,
-  lastTwo,
+  levelOf,
   type LineSample,
+  splitAtWait,
 } from "./samples.ts";
-import { deadlineOf, THRESHOLDS } from "./thresholds.ts";
+import { deadlineOf, THRESHOLDS, timeOf } from "./thresholds.ts";
 
 /** Starts a new cluster. */
 export type OpenCluster = () => Promise<Cluster>;
 
 /** A short step adds this fraction to the rounds so far. Others double them. */
 const SHORT_STEP_SHARE = 1 / 4;
+/** A timer must fire this often to show steady growth. */
+const SLOW_TIMER_FIRINGS = 3;
+/**
+ * The samples of a wait are closer together than `THRESHOLDS.steadyMs`, so they
+ * show each drop of memory that has grown steadily.
+ */
+const SAMPLES_PER_WAIT = 7;
 
-/** The rounds between two samples. */
+/** The numbers of rounds between two samples. */
 interface Step {
-  count: number;
-  /** Whether these rounds have no requests. */
-  isQuiet: boolean;
+  /** The rounds of a wait, which come first. */
+  quiet: number;
+  /** The rounds with the question's requests. */
+  busy: number;
 }
 
 /** The clusters, samples and answer of one question. */
@@ -116,7 +127,7 @@ export class QuestionRun {
     const isVirtualTime = Boolean(pace);
     const isClear = this.judgement.state === "clear";
     if (question === "lost" && isVirtualTime && isClear) {
-      this.lingering = await findLingering(cluster, this.samples, usual);
+      this.lingering = await findLingering(cluster, this.samples);
     }
     return undefined;
   }
@@ -133,14 +144,16 @@ export class QuestionRun {
     knownLeaks: readonly string[],
   ): Promise<NoVerdict | undefined> {
     const hasControl = clusters.length > 1;
-    // With a control, the fault itself is under test, so the quiet rounds omit
-    // it too.
-    const quiet = withoutRequests(hasControl ? withoutFaults(usual) : usual);
+    // With a control, the fault itself is under test, so a wait omits it.
+    const quiet = hasControl ? withoutFaults(usual) : usual;
+    const usualOfEach = [usual, ...controlsOf(this.question, usual)];
 
     for (let step = this.#planStep(usual); step; step = this.#planStep(usual)) {
-      const round = step.isQuiet ? quiet : usual;
-      const roundOfEach = [round, ...controlsOf(this.question, round)];
-      const measured = await measureAll(clusters, roundOfEach, step.count);
+      const roundsOfEach = usualOfEach.map((round) => [
+        ...waitOf(step.quiet, quiet),
+        ...repeated(step.busy, round),
+      ]);
+      const measured = await measureAll(clusters, roundsOfEach);
       if ("verdict" in measured) return measured;
       this.#addSample(step, measured);
       const { state, sites } = this.judgement;
@@ -152,15 +165,15 @@ export class QuestionRun {
   }
 
   #addSample(
-    { count, isQuiet }: Step,
+    { quiet, busy }: Step,
     [own, ...controls]: NonEmpty<Measurement>,
   ): void {
     const { nodeIds, spent, onSample } = this.#options;
     const sample: LineSample = {
       question: this.question,
       nodes: nodeIds.length,
-      rounds: this.#roundsSoFar + count,
-      isQuiet,
+      rounds: this.#roundsSoFar + quiet + busy,
+      isQuiet: busy === 0,
       ...own,
       live: this.#mergeByLargest([own]),
     };
@@ -195,82 +208,121 @@ export class QuestionRun {
    * question has its answer.
    */
   #planStep(round: Round): Step | undefined {
-    const doubling = { count: Math.max(1, this.#roundsSoFar), isQuiet: false };
+    const doubling = { quiet: 0, busy: Math.max(1, this.#roundsSoFar) };
     switch (this.judgement.state) {
       case "open":
         return doubling;
       case "steady":
-        return this.#hasGrownEnough() ? this.#planQuietStep(round) : doubling;
+        return this.#hasGrownEnough() ? this.#planWait(round) : doubling;
+      case "waiting":
+        return splitAtWait(this.samples).wait.length < SAMPLES_PER_WAIT
+          ? this.#planWait(round)
+          : this.#planRepeat();
       case "level": // this needs only a short confirmation
-        return { count: this.#shortStepCount, isQuiet: false };
+        return { quiet: 0, busy: shortened(this.#roundsSoFar) };
+      case "clear":
+        return this.#mayMissSlowTimers() ? doubling : undefined;
       default:
         return undefined;
     }
   }
 
-  get #shortStepCount(): number {
-    return Math.ceil(this.#roundsSoFar * SHORT_STEP_SHARE);
+  /** Whether a healthy cluster has run too briefly to show the leak of a slow timer. */
+  #mayMissSlowTimers(): boolean {
+    const ms = this.samples.at(-1)?.ms ?? 0;
+    return this.question === "healthy" && timeOf(this.#options) === "virtual" &&
+      ms < SLOW_TIMER_FIRINGS * THRESHOLDS.slowTimerMs;
   }
 
-  /** Chooses the rounds without requests, which tell a backlog from a leak. */
-  #planQuietStep(round: Round): Step {
-    // The quiet rounds must cover a whole deadline, because a timeout that
-    // counts ticks doesn't advance while the nodes are suspended.
-    const forTimeouts = Math.ceil(deadlineOf(this.#options) / lengthOf(round));
-    // Without a control, they must also detect growth over time. For that, they
-    // double the run's length, because hash tables grow in jumps.
+  /** Chooses the next part of a wait, in which timeouts expire and a backlog drains. */
+  #planWait(round: Round): Step {
+    // A library with a known leak has no timeouts, so the short wait suffices.
+    const ms = this.#growsInLeakyLibrary()
+      ? THRESHOLDS.deadlineMs.real
+      : deadlineOf(this.#options);
+    // Without a control, the rounds must also detect growth over time. For that,
+    // they double the run's length, because hash tables grow in jumps.
     const hasControl = this.samples[0]?.control !== undefined;
-    const forGrowth = hasControl ? this.#shortStepCount : this.#roundsSoFar;
-    return { count: Math.max(forTimeouts, forGrowth), isQuiet: true };
+    const rounds = splitAtWait(this.samples).before.at(-1)?.rounds ?? 0;
+    const forGrowth = hasControl ? shortened(rounds) : rounds;
+    const total = Math.max(roundsIn(ms, round), forGrowth);
+    return { quiet: Math.ceil(total / SAMPLES_PER_WAIT), busy: 0 };
+  }
+
+  /**
+   * Chooses the rounds after a wait. There are no more of them than before the
+   * wait, so that memory that has expired stays below its earlier peak.
+   */
+  #planRepeat(): Step | undefined {
+    const { before, wait } = splitAtWait(this.samples);
+    const busy = before.at(-1);
+    const quiet = wait.at(-1);
+    if (!busy || !quiet) return undefined;
+    const earlierWait = before.findLast(({ isQuiet }) => isQuiet);
+    const rounds = busy.rounds - (earlierWait?.rounds ?? 0);
+    // A table that has grown during the wait jumps again only after as long a wait.
+    const grown = this.judgement.sites.filter((id) =>
+      gainOf([id], busy, quiet) > THRESHOLDS.little * levelOf(id, busy)
+    );
+    const needsWait = grown.length > 0 &&
+      grown.every((id) => isTable(id, busy));
+    return {
+      quiet: needsWait ? quiet.rounds - busy.rounds : 0,
+      busy: wouldBeTooLarge(quiet, 2) ? shortened(rounds) : rounds,
+    };
   }
 
   /**
    * Whether steady growth has lasted long enough to rule out a table with a
-   * size limit, or as long as the machine and the time limit allow.
+   * size limit, or as long as the machine and the time limit allow. The rounds
+   * after the wait double the growth once more.
    */
   #hasGrownEnough(): boolean {
-    const { sites } = this.judgement;
-    const latest = lastTwo(this.samples);
-    if (!latest) return false;
-    const [before, last] = latest;
+    const last = this.samples.at(-1);
+    if (!last) return false;
     // A library with a known leak has no size limit to rule out.
-    if (sites.some((id) => isInLeakyLibrary(id, last))) return true;
-    if (isTooLargeToDouble(last)) return true;
-    if (last.ms < timeToRevealExpiry(deadlineOf(this.#options))) return false;
-    // The sites have kept growing after `before`, so they have passed its size.
-    const exceedsTableLimit =
-      estimateEntries(sites, before) >= this.#options.tableLimit;
-    return exceedsTableLimit || !this.#hasTimeToDouble();
+    if (this.#growsInLeakyLibrary() || wouldBeTooLarge(last, 4)) return true;
+    if (last.ms < THRESHOLDS.steadyMs[timeOf(this.#options)]) return false;
+    const entries = estimateEntries(this.judgement.sites, last);
+    return entries >= this.#options.tableLimit || !this.#hasTimeToDouble();
+  }
+
+  #growsInLeakyLibrary(): boolean {
+    const last = this.samples.at(-1);
+    return last !== undefined &&
+      this.judgement.sites.some((id) => isInLeakyLibrary(id, last));
   }
 
   /**
-   * Whether doubling the rounds would fit into this question's share of time.
+   * Whether doubling the rounds, and repeating them after the wait, would fit
+   * into this question's share of time.
    */
   #hasTimeToDouble(): boolean {
     const [start = 0] = this.#spentShares;
     const [older, previous, now] = lastThree(this.#spentShares) ??
       [start, start, start];
     const nextCost = predictNextCost(previous - older, now - previous);
+    const repeatCost = predictNextCost(now - previous, nextCost);
     const budget = THRESHOLDS.timeShare * (1 - start);
-    return now + nextCost - start <= budget;
+    return now + nextCost + repeatCost - start <= budget;
   }
 }
 
-function isTooLargeToDouble({ bytes, threads, files }: LineSample): boolean {
-  return isTooLarge({
-    bytes: 2 * bytes,
-    threads: 2 * threads,
-    files: 2 * files,
-  });
+/** Returns the number of rounds in a short step. */
+function shortened(rounds: number): number {
+  return Math.ceil(rounds * SHORT_STEP_SHARE);
 }
 
-/**
- * Returns the length of a run, in ms, that tells a leak from entries that expire
- * at the deadline. Those also grow steadily at first. In a run of this length,
- * they grow in the second half at only `speed.least` times their earlier speed.
- */
-function timeToRevealExpiry(deadlineMs: number): number {
-  return 2 * deadlineMs / (1 + THRESHOLDS.speed.least);
+/** Whether growth by a factor would endanger the machine. */
+function wouldBeTooLarge(
+  { bytes, threads, files }: LineSample,
+  factor: number,
+): boolean {
+  return isTooLarge({
+    bytes: factor * bytes,
+    threads: factor * threads,
+    files: factor * files,
+  });
 }
 
 /**
@@ -284,20 +336,18 @@ function predictNextCost(earlierCost: number, lastCost: number): number {
 }
 
 /**
- * Lets each cluster play its own round `count` times, and measures them.
+ * Lets each cluster play its own rounds, and measures them.
  *
- * @param roundOfEach One round for each cluster, in the same order.
+ * @param roundsOfEach The rounds of each cluster, in the same order.
  */
 async function measureAll(
   clusters: Readonly<NonEmpty<Cluster>>,
-  roundOfEach: readonly Round[],
-  count: number,
+  roundsOfEach: readonly Round[][],
 ): Promise<NonEmpty<Measurement> | NoVerdict> {
   const reports = await Promise.all(
-    clusters.map((cluster, index) => {
-      const round = inTurn(roundOfEach, index);
-      return cluster.use(() => cluster.measureAfter(count, round));
-    }),
+    clusters.map((cluster, index) =>
+      cluster.use(() => cluster.measureAfter(inTurn(roundsOfEach, index)))
+    ),
   );
   const silent = clusters.find((_, index) => reports[index] === undefined);
   const measured = reports.filter((report) => report !== undefined);

@@ -8,13 +8,10 @@ import type { LeakOptions } from "../sample.ts";
 import type { NoVerdict } from "../verdict.ts";
 import type { Cluster, Measurement } from "./cluster.ts";
 import { explainMissingReport } from "./question_run.ts";
-import { busyPhaseOf, type Phase } from "./rounds.ts";
+import { busyPhaseOf, IDLE, roundsIn } from "./rounds.ts";
 import { changeOf, type LineSample } from "./samples.ts";
 import { faultsToBeatNoise, samplingNoise } from "./sensitivity.ts";
-import { THRESHOLDS } from "./thresholds.ts";
-
-/** A phase without requests or faults. */
-const QUIET: Phase = { loses: false };
+import { delayOf, THRESHOLDS } from "./thresholds.ts";
 
 /** The result of a trial. */
 export interface TrialFindings {
@@ -57,11 +54,14 @@ export class ReplyTrial {
   /** Runs the trial. Returns a reason if the cluster could not be measured. */
   async run(cluster: Cluster): Promise<NoVerdict | undefined> {
     await this.#holdBackReplies(cluster);
-    // In the quiet phase, retries succeed and new data stops spreading. A few
-    // replies run their code for the first time, which may allocate memory
-    // once.
+    // While the replies are held, RPCs time out, retries succeed, and new data
+    // stops spreading.
+    const phases = roundsIn(delayOf(this.#options), IDLE);
+    for (let i = 0; i < phases; i++) await cluster.play(IDLE);
+    // A few replies run their code for the first time, which may allocate
+    // memory once.
     const measureAfter = (releases: "some" | "all") =>
-      cluster.measureAfter(1, [{ ...QUIET, releases }]);
+      cluster.measureAfter([[{ loses: false, releases }]]);
     const before = await measureAfter("some");
     const after = await measureAfter("all");
     if (!before || !after) return explainMissingReport(cluster);
@@ -129,7 +129,7 @@ export class ReplyTrial {
       // into a table's spare capacity.
       const count = Math.max(sent + this.#replies, late.firstImitations);
       await cluster.held.deliverImitations(count);
-      const now = await cluster.measureAfter(1, [QUIET]);
+      const now = await cluster.measureAfter([IDLE]);
       if (!now) return;
       growing = sent === 0
         ? this.#judgeFirstBatch(growing, { start, now }, minGrowth)

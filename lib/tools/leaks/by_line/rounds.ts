@@ -29,11 +29,6 @@ export interface Phase {
   maxReplies?: number;
   /** The held replies that arrive at the end of the busy part. */
   releases?: "all" | "some";
-  /**
-   * How long the nodes are suspended in virtual time, in ms. The default is
-   * `THRESHOLDS.deadlineMs.virtual`.
-   */
-  pauseMs?: number;
   /** The number of requests with new data. */
   writes?: number;
   /**
@@ -48,12 +43,14 @@ export interface Phase {
 
 export type Round = readonly Phase[];
 
-/**
- * The durations of a phase's two parts. Requests are sent in the busy part. In
- * virtual time, the nodes are suspended between the parts until their timeouts
- * have expired, so even slow timers fire in every phase.
- */
+/** The durations of a phase's two parts. Requests are sent in the busy part. */
 export const PHASE_MS = { busy: 2000, idle: 1000 } as const;
+
+/** In a wait, one round in this many has a read. */
+const ROUNDS_PER_READ = 10;
+
+/** A round without requests or faults. */
+export const IDLE: Round = [{ loses: false }];
 
 /** The numbers of requests in each kind of phase. */
 const REQUESTS = {
@@ -114,14 +111,33 @@ export function withoutFaults(round: Round): Round {
   return round.map((phase) => ({ ...phase, loses: false, replies: undefined }));
 }
 
-export function withoutRequests(round: Round): Round {
-  return round.map(({ loses }) => ({ loses }));
+/**
+ * Returns the rounds of a wait, which have the losses of `round`. Each node
+ * still gets a read now and then, because many nodes remove old entries only
+ * when a request arrives, and some drop everything once their clients are gone.
+ */
+export function waitOf(count: number, round: Round): Round[] {
+  return Array.from(
+    { length: count },
+    (_, i) =>
+      round.map(({ loses }) => ({
+        loses,
+        reads: i % ROUNDS_PER_READ === 0 ? 1 : 0,
+      })),
+  );
 }
 
-/**
- * Returns the duration of a round in ms, not counting the time for which the
- * nodes are suspended.
- */
+/** Returns `count` times the same round. */
+export function repeated(count: number, round: Round): Round[] {
+  return Array.from({ length: count }, () => round);
+}
+
+/** Returns how often a round must be played to last at least `ms`. */
+export function roundsIn(ms: number, round: Round): number {
+  return Math.ceil(ms / lengthOf(round));
+}
+
+/** Returns the duration of a round in ms. */
 export function lengthOf(round: Round): number {
   return round.length * (PHASE_MS.busy + PHASE_MS.idle);
 }

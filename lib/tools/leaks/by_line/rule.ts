@@ -2,9 +2,11 @@
  * Decides from the samples of one run whether a site leaks. A site is a place
  * that holds memory, usually a line of code.
  *
- * Samples are taken after 1, 2, 4, 8, … identical rounds, and timeouts expire
- * in every round. A leak therefore grows by the same amount per round, while
- * memory that depends only on the peak load levels off.
+ * Samples are taken after 1, 2, 4, 8, … identical rounds. A leak grows by the
+ * same amount per round, but so does memory with a long timeout, and a backlog.
+ * So steady growth is followed by a wait with hardly any requests, and then by
+ * the same rounds again. Memory that expires only returns to its earlier peak,
+ * while a leak goes on from there.
  */
 import { isNonEmpty, lastItem } from "../../../util/non_empty.ts";
 import { isTable } from "./entries.ts";
@@ -14,8 +16,10 @@ import {
   gainOf,
   lastThree,
   lastTwo,
+  levelOf,
   type LineSample,
   mayBeData,
+  splitAtWait,
 } from "./samples.ts";
 import { faultsForPass, findShortfall } from "./sensitivity.ts";
 import { THRESHOLDS } from "./thresholds.ts";
@@ -39,18 +43,20 @@ export type Judgement =
     /** More samples are needed. */
     | { state: "open" }
     /**
-     * The growth has just stopped, or has just begun with a jump. A few more
+     * The growth has just stopped or slowed, or has just begun with a jump. A few more
      * rounds show whether a leak goes on.
      */
     | { state: "level" }
     /**
-     * The sites grow in proportion to the rounds. Rounds without requests must
-     * still rule out a backlog.
+     * The sites grow in proportion to the rounds. A wait must still rule out a
+     * backlog, and memory that expires.
      */
     | { state: "steady" }
+    /** The wait has begun. The rounds that made the sites grow must follow it. */
+    | { state: "waiting" }
     /**
-     * The sites leak. `follows` says what drives the growth, if the rounds
-     * without requests revealed that.
+     * The sites leak. `follows` says what drives the growth, if the wait
+     * revealed that.
      */
     | { state: "leak"; follows: "requests" | "time" | undefined }
   );
@@ -80,14 +86,17 @@ interface Trend {
 export function judge(samples: readonly LineSample[]): Judgement {
   const latest = lastThree(samples);
   if (!latest) return { state: "open", sites: [] };
-  const [, , last] = latest;
-  if (last.isQuiet) return judgeAfterQuiet(samples, latest);
+  const [, previous, last] = latest;
+  if (last.isQuiet) {
+    return { state: "waiting", sites: judge(samples.slice(0, -1)).sites };
+  }
   const trend: Trend = {
     samples,
     latest,
     growth: latestGrowth(samples),
     earlierGrowth: latestGrowth(samples.slice(0, -1)),
   };
+  if (previous.isQuiet) return judgeAfterWait(trend);
   return judgeSteadyGrowth(trend) ?? judgeOtherGrowth(trend) ??
     judgeShortfall(trend) ?? judgeLevel(trend);
 }
@@ -210,35 +219,88 @@ function speedOf(
 }
 
 /**
- * Judges steadily growing sites after rounds without requests. A site that
- * shrank was a backlog. For the others, these rounds show whether requests or
- * time drive the growth.
+ * Judges the sites that grew steadily before a wait, once their rounds have
+ * been repeated. A site leaks if it has stayed during the wait, and has then
+ * grown on.
  */
-function judgeAfterQuiet(
-  samples: readonly LineSample[],
-  [previous, busy, quiet]: ThreeSamples,
-): Judgement {
-  const { sites: steady } = judge(samples.slice(0, -1));
+function judgeAfterWait(trend: Trend): Judgement {
+  const { samples, latest: [, quiet, last], growth } = trend;
+  const { before, wait } = splitAtWait(samples.slice(0, -1));
+  const [previous, busy] = lastTwo(before) ?? [quiet, quiet];
+  const { sites: steady } = judge(before);
+  // Each sample of the wait counts, because a site that a timer fills and
+  // empties may end the wait at its old size.
   const drained = steady.filter((id) => {
-    const busyGain = gainOf([id], previous, busy);
-    const quietLoss = -gainOf([id], busy, quiet);
-    return quietLoss > THRESHOLDS.little * busyGain;
+    const leastLoss = THRESHOLDS.little * gainOf([id], previous, busy);
+    return wait.some((to, i) =>
+      -gainOf([id], wait[i - 1] ?? busy, to) > leastLoss
+    );
   });
-  // If a backlog has drained, ignore tables too: they keep their capacity when
-  // they are emptied.
-  const sites = drained.length === 0
-    ? steady
-    : steady.filter((id) => !drained.includes(id) && !isTable(id, busy));
-  if (sites.length === 0) return { state: "clear", sites };
-  const share = speedOf(sites, busy, quiet) / speedOf(sites, previous, busy);
-  return { state: "leak", sites, follows: findDriver(share) };
+  const ended = steady.filter((id) =>
+    !growsOn(id, [previous, busy, quiet, last])
+  );
+  // Beside memory that expires, ignore tables too: they keep their capacity when
+  // they are emptied, and their deleted entries can make them grow once more.
+  const hasExpired = drained.length > 0 ||
+    ended.some((id) => !isTable(id, busy));
+  const sites = steady.filter((id) =>
+    !drained.includes(id) && !ended.includes(id) &&
+    !(hasExpired && isTable(id, busy))
+  );
+  if (sites.length > 0) {
+    const share = speedOf(sites, busy, quiet) / speedOf(sites, previous, busy);
+    return { state: "leak", sites, follows: findDriver(share) };
+  }
+  // A leak may begin only when timeouts expire, and so first show in the wait.
+  const begun = latestGrowth([...before, quiet]).sites.filter((id) =>
+    !steady.includes(id) && isKept(id, [busy, ...wait])
+  );
+  const growing = [...new Set([...growth.sites, ...begun])];
+  // A leaking table may have had room for the repeated rounds. If the other
+  // memory has expired early, a longer run soon tells.
+  const [firstOfWait = quiet] = wait;
+  const needsMore =
+    steady.some((id) => !drained.includes(id) && isTable(id, busy)) &&
+    drained.some((id) => !isKept(id, [busy, firstOfWait]));
+  if (growing.length > 0 || needsMore) {
+    return { state: "level", sites: growing };
+  }
+  return judgeShortfall(trend) ?? { state: "clear", sites: [] };
+}
+
+/** Whether a site is at its largest, or nearly, in the last of some samples. */
+function isKept(id: string, samples: readonly LineSample[]): boolean {
+  const levels = samples.map((sample) => levelOf(id, sample));
+  return (levels.at(-1) ?? 0) >= THRESHOLDS.most * Math.max(...levels);
 }
 
 /**
- * Decides what drives a growth: time if it goes on without requests, and
+ * Whether a site has grown about as fast after a wait as before it.
+ *
+ * @param samples The two samples before the wait, its last one, and the one after it.
+ */
+function growsOn(
+  id: string,
+  [previous, busy, quiet, last]: [...ThreeSamples, LineSample],
+): boolean {
+  // The last step may include a second wait, so the requests measure its length.
+  const length = (last.requests - quiet.requests) /
+    (busy.requests - previous.requests);
+  // A table jumps in proportion to its size, so a small jump proves nothing.
+  const inWait = isTable(id, busy) ? Math.max(0, gainOf([id], busy, quiet)) : 0;
+  const expected = length * gainOf([id], previous, busy) + inWait;
+  // Threads that timeouts leave behind lag behind their rounds, and a longer run
+  // would exhaust the machine.
+  const mayLag = last.control !== undefined && !mayBeData(id, last);
+  const share = mayLag ? THRESHOLDS.little : THRESHOLDS.speed.least;
+  return gainOf([id], quiet, last) >= share * expected;
+}
+
+/**
+ * Decides what drives a growth: time if it goes on during a wait, and
  * requests if it nearly stops. Returns `undefined` for a speed in between.
  *
- * @param share The speed without requests, as a fraction of that with them.
+ * @param share The speed during the wait, as a fraction of that before it.
  */
 function findDriver(share: number): "requests" | "time" | undefined {
   if (share >= THRESHOLDS.speed.least) return "time";

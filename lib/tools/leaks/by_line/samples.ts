@@ -14,7 +14,7 @@ export interface LineSample extends Sample {
   question: Question;
   nodes: number;
   rounds: number;
-  /** Whether the rounds since the sample before had no requests. */
+  /** Whether the sample is a part of a wait, which has hardly any requests. */
   isQuiet: boolean;
   /** The number of messages between nodes that have arrived. */
   delivered: number;
@@ -46,11 +46,19 @@ export interface Span {
   to: LineSample;
 }
 
-/** Returns the span from the first sample to the last sample with requests. */
+/** Returns the span from the first sample to the last sample that is no part of a wait. */
 export function spanOf(samples: readonly LineSample[]): Span | undefined {
   const [from] = samples;
   const to = samples.findLast(({ isQuiet }) => !isQuiet);
   return from && to ? { from, to } : undefined;
+}
+
+/** Splits samples into the wait at their end, which may be empty, and those before it. */
+export function splitAtWait(
+  samples: readonly LineSample[],
+): Record<"before" | "wait", LineSample[]> {
+  const start = samples.findLastIndex(({ isQuiet }) => !isQuiet) + 1;
+  return { before: samples.slice(0, start), wait: samples.slice(start) };
 }
 
 /** Returns the last two items in order, or `undefined` if there are fewer. */
@@ -123,6 +131,14 @@ export function dataOf(
   if (held === undefined) return 0;
   const isLegitimate = isAboutReplies(question) || !isNeverData(held.site);
   return isLegitimate ? held[quantity] : 0;
+}
+
+/** Returns all memory of a sample, minus the data of its control. */
+export function excessOf(sample: LineSample): number {
+  const data = Object.keys(sample.control ?? {})
+    .filter((id) => mayBeData(id, sample))
+    .reduce((sum, id) => sum + dataOf(id, sample), 0);
+  return sample.bytes - data;
 }
 
 /** Returns the difference in a site's size between two measurements. */

@@ -5,7 +5,13 @@
  * noisy and needs more faults.
  */
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
-import { countEvents, lastTwo, type LineSample, type Span } from "./samples.ts";
+import {
+  countEvents,
+  excessOf,
+  lastTwo,
+  type LineSample,
+  type Span,
+} from "./samples.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
 /**
@@ -20,10 +26,13 @@ export function growthFloor(
   { from, to }: Span,
   events: number = countEvents(to),
 ): number {
-  const { bytesPerEvent, bytesPerRound } = THRESHOLDS;
+  const { bytesPerEvent, bytesPerRound, slowTimerMs } = THRESHOLDS;
+  const periods = to.question === "healthy"
+    ? Math.ceil(to.ms / slowTimerMs)
+    : to.rounds;
   const inWholeRun = Math.min(
     bytesPerEvent * events,
-    bytesPerRound * to.nodes * to.rounds,
+    bytesPerRound * to.nodes * periods,
   );
   return Math.max(inWholeRun / 2, samplingNoise(from));
 }
@@ -35,6 +44,28 @@ export function growthFloor(
 export function visibleBytes(samples: Readonly<NonEmpty<LineSample>>): number {
   // The floor applies to half of the run.
   return 2 * growthFloor({ from: samples[0], to: lastItem(samples) });
+}
+
+/**
+ * Returns the bound that a pass states, in bytes for each event. It exceeds the
+ * growth that the rule could have missed. It also exceeds the rise of all sites
+ * together from the first sample to the last, which the report's chart shows: many
+ * sites can each stay below the threshold, or grow only once.
+ *
+ * @param countOf Counts the events up to a sample.
+ */
+export function boundPerEvent(
+  samples: Readonly<NonEmpty<LineSample>>,
+  countOf: (sample: LineSample) => number = countEvents,
+): number {
+  const [first] = samples;
+  const last = lastItem(samples);
+  const events = Math.max(1, countOf(last) - countOf(first));
+  const rise = excessOf(last) - excessOf(first);
+  return Math.max(
+    Math.ceil(visibleBytes(samples) / countOf(last)),
+    Math.floor(rise / events) + 1,
+  );
 }
 
 /**

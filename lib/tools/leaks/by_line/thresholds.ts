@@ -12,7 +12,20 @@ export const THRESHOLDS = {
    * can look like a leak. The wait is shorter in real time, where the user has
    * to sit through it.
    */
-  deadlineMs: { virtual: 120_000, real: 60_000 },
+  deadlineMs: { virtual: 600_000, real: 60_000 },
+  /**
+   * Steady growth must last this long before Gyre waits for timeouts. Memory
+   * with a timeout of up to a minute has levelled off by then, which saves the
+   * wait.
+   */
+  steadyMs: { virtual: 90_000, real: 40_000 },
+  /**
+   * The interval of a slow timer. In virtual time, a healthy cluster passes
+   * only after three such intervals.
+   */
+  slowTimerMs: 30_000,
+  /** Memory for a lost message lingers if it stays for longer than this. */
+  lingersMs: 120_000,
   /**
    * A table that stops growing at this many entries is not a leak.
    * `--table-limit` overrides this.
@@ -20,7 +33,7 @@ export const THRESHOLDS = {
   tableLimit: 10_000,
   /**
    * The fraction of the remaining time that a question may spend on reaching
-   * `tableLimit`. The rest is needed for the rounds without requests, and for
+   * `tableLimit`. The rest is needed for the wait for timeouts, and for
    * confirming the leak with all nodes.
    */
   timeShare: 0.4,
@@ -45,10 +58,10 @@ export const THRESHOLDS = {
   /** Late and repeated replies. */
   late: {
     /**
-     * The shortest delay, which exceeds the usual timeouts of up to 5 s. In
-     * virtual time, each delay also includes a whole deadline.
+     * The shortest delay. It exceeds the usual timeouts of up to 5 s, and in
+     * virtual time one of a minute.
      */
-    leastMs: 6000,
+    delayMs: { virtual: 65_000, real: 6000 },
     /** The number of such replies that makes a table grow visibly. */
     replies: 100,
     /**
@@ -75,9 +88,9 @@ export const THRESHOLDS = {
   },
   /**
    * If too few messages have been lost after this many rounds, Gyre gives up
-   * without a verdict.
+   * without a verdict. Nodes that gossip twice a minute need nearly all of them.
    */
-  rounds: 128,
+  rounds: 1024,
 
   /**
    * Growth counts if it reaches this many bytes per lost message or request.
@@ -87,9 +100,17 @@ export const THRESHOLDS = {
   /**
    * Growth also counts if it reaches this many bytes per node and round,
    * however many events there were. Less may be legitimate, such as a log entry
-   * for each election.
+   * for each election. A healthy cluster has no elections, so there the amount
+   * applies to each `slowTimerMs` instead of each round.
    */
   bytesPerRound: 200,
+  /** The memory that a correct node may keep for each election. */
+  election: {
+    /** The most objects for each node and round. A split vote needs a second one. */
+    objects: 2,
+    /** The fewest lost messages for each object. Elections follow lost heartbeats. */
+    messagesEach: 4,
+  },
   /**
    * A size of n bytes may vary by `noise` × √n by chance. This applies to
    * sampled sizes, and to comparing the data of two runs.
@@ -129,9 +150,19 @@ export const THRESHOLDS = {
   stormMessages: 10_000,
 } as const;
 
-/**
- * Returns the wait for timeouts in ms. A run with a `pace` is in virtual time.
- */
-export function deadlineOf({ pace }: Pick<LeakOptions, "pace">): number {
-  return THRESHOLDS.deadlineMs[pace ? "virtual" : "real"];
+type Paced = Pick<LeakOptions, "pace">;
+
+/** Returns a run's kind of time. A run with a `pace` is in virtual time. */
+export function timeOf({ pace }: Paced): "virtual" | "real" {
+  return pace ? "virtual" : "real";
+}
+
+/** Returns the wait for timeouts, in ms. */
+export function deadlineOf(options: Paced): number {
+  return THRESHOLDS.deadlineMs[timeOf(options)];
+}
+
+/** Returns the shortest delay of late replies, in ms. */
+export function delayOf(options: Paced): number {
+  return THRESHOLDS.late.delayMs[timeOf(options)];
 }

@@ -5,7 +5,10 @@ import { createWorkload } from "../../../../lib/testing/maelstrom/workloads.ts";
 import { Cluster } from "../../../../lib/tools/leaks/by_line/cluster.ts";
 import { Meter } from "../../../../lib/tools/leaks/by_line/meter.ts";
 import { Probes } from "../../../../lib/tools/leaks/by_line/probes.ts";
-import type { Phase } from "../../../../lib/tools/leaks/by_line/rounds.ts";
+import {
+  type Phase,
+  repeated,
+} from "../../../../lib/tools/leaks/by_line/rounds.ts";
 import type { LeakOptions } from "../../../../lib/tools/leaks/sample.ts";
 import { test } from "../../../support/permissions.ts";
 import { optionsOf } from "../../../support/runner/records.ts";
@@ -50,7 +53,7 @@ async function startCluster({ onRequest, options, newHeap }: Setting = {}) {
     seen,
     play: (count: number, phase: Partial<Phase>) =>
       cluster.use(() =>
-        cluster.measureAfter(count, [{ loses: false, ...phase }])
+        cluster.measureAfter(repeated(count, [{ loses: false, ...phase }]))
       ),
     [Symbol.asyncDispose]: () => cluster.close(),
   };
@@ -85,7 +88,7 @@ test("cluster: writes are spread over the nodes and the busy time, and reads com
   );
 });
 
-test("cluster: a measurement has all counters, threads and files, and a time without pauses", async () => {
+test("cluster: a measurement has all counters, threads and files, and the time", async () => {
   await using nodes = await startCluster({ onRequest: callPeer });
   await nodes.play(1, { writes: 2 });
   const { live, ...counts } = (await nodes.play(1, { loses: true, reads: 4 }))!;
@@ -110,7 +113,7 @@ test("cluster: a measurement has all counters, threads and files, and a time wit
     { site: { unit: "open file" }, objects: 6, bytes: 3072 },
   ]);
   assertEquals([nodes.cluster.sinceLossMs, nodes.meter.effort.nodeSeconds], [
-    123_600,
+    3600,
     12,
   ]);
 });

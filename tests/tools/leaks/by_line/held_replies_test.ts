@@ -13,6 +13,7 @@ function heldReplies(count: number) {
   };
   const held = new HeldReplies(
     time as unknown as TestTime,
+    6000,
     ({ body }) => events.push(body.in_reply_to),
   );
   for (let id = 0; id < count; id++) {
@@ -21,7 +22,7 @@ function heldReplies(count: number) {
   return { held, events, clock };
 }
 
-Deno.test("held replies: none arrives before six seconds, and some means one in seven", async () => {
+Deno.test("held replies: none arrives before its delay, and some means one in seven", async () => {
   const { held, events, clock } = heldReplies(15);
   clock.nowUs = 5_999_999;
   await held.release("all");

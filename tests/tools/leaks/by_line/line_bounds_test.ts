@@ -190,6 +190,7 @@ function doubling(sizes: number[], changes: Changes = {}): LineSample[] {
     lineSample({
       question: "healthy",
       rounds: 2 ** i,
+      ms: 1,
       requests: 10,
       live: { a: held(bytes, bytes) },
       ...changes,
@@ -219,34 +220,66 @@ Deno.test("by line: growth is steady if its speed changes by a factor from 0.6 t
   }
 });
 
-Deno.test("by line: rounds without requests tell a backlog from a leak, and time from requests", () => {
-  const afterQuiet = (bytes: number) => {
-    const samples = doubling([1000, 2000, 4000, bytes]);
-    samples[3]!.isQuiet = true;
-    return judge(samples);
-  };
-  const leak = (follows?: string) => ({ state: "leak", sites: ["a"], follows });
-  assertEquals<unknown>([3749, 3750, 4500, 4501, 6399, 6400].map(afterQuiet), [
-    { state: "clear", sites: [] },
-    leak("requests"),
-    leak("requests"),
-    leak(),
-    leak(),
-    leak("time"),
-  ]);
+/** Judges a site that grew by 1000 bytes and 10 requests a round, after a wait and as many rounds again. */
+function afterWait(wait: number[], bytes: number, others: Live[] = []) {
+  const sizes = [1000, 2000, 4000, ...wait, bytes];
+  const rounds = [1, 2, 4, ...wait.map((_, i) => 8 + i), 11 + wait.length];
+  const requests = [10, 20, 40, ...wait.map(() => 40), 80];
+  return judge(sizes.map((size, i) =>
+    lineSample({
+      question: "healthy",
+      ms: 1,
+      rounds: rounds[i]!,
+      requests: requests[i]!,
+      isQuiet: i >= 3 && i < 3 + wait.length,
+      live: { a: held(size, size), ...others[i - 3] },
+    })
+  ));
+}
+
+Deno.test("by line: a leak stays during a wait, and grows on after it", () => {
+  assertEquals(
+    [
+      afterWait([4000], 8000),
+      afterWait([4000], 4000),
+      afterWait([0], 4000),
+      afterWait([1000, 4000], 8000),
+      afterWait([4000], 5000),
+    ].map(({ state }) => state),
+    ["leak", "clear", "clear", "level", "level"],
+  );
 });
 
-Deno.test("by line: with fewer than 300 late replies, Gyre goes on until round 128", () => {
+Deno.test("by line: a site that first grows in a wait needs more rounds", () => {
+  const begun = { b: held(900, 9) };
+  assertEquals(afterWait([0], 4000, [begun, begun]), {
+    state: "level",
+    sites: ["b"],
+  });
+});
+
+Deno.test("by line: a wait tells time from requests", () => {
+  const leak = (follows?: string) => ({ state: "leak", sites: ["a"], follows });
+  assertEquals<unknown>(
+    [4000, 5500, 8000].map((bytes) => afterWait([bytes], bytes + 4000)),
+    [leak("requests"), leak(), leak("time")],
+  );
+});
+
+Deno.test("by line: with fewer than 300 late replies, Gyre goes on until round 1024", () => {
   const stateWith = (released: number, rounds: number) => {
     const samples = doubling([1, 1, 1], { question: "late", released });
     samples[2]!.rounds = rounds;
     return judge(samples).state;
   };
-  assertEquals([stateWith(299, 127), stateWith(299, 128), stateWith(300, 4)], [
-    "open",
-    "too-few",
-    "clear",
-  ]);
+  assertEquals(
+    [stateWith(299, 1023), stateWith(299, 1024), stateWith(300, 4)],
+    [
+      "open",
+      "too-few",
+      "clear",
+    ],
+  );
 });
 
 Deno.test("by line: a verdict lists only sites that have grown, and lines with tasks first", () => {
@@ -313,9 +346,24 @@ Deno.test("by line: tasks are stuck if their number stays the same, and the cont
   ]);
 });
 
+Deno.test("by line: an object or two for each node and round of loss may be an election's, unless each RPC or message has one", () => {
+  const grows = (a: Held, changes: Changes = {}) =>
+    growthTo({ a }, { rounds: 3, ...changes }).sites.length > 0;
+  assertEquals([grows(held(900, 1)), grows(held(900, 12))], [false, false]);
+  assertEquals([
+    grows(held(900, 13)),
+    grows(held(900, 1), { rounds: 4 }),
+    grows(held(9000, 6)),
+    grows(held(900, 6, TASK)),
+    grows(held(900, 6), { rpcs: 6 }),
+    grows(held(900, 6), { unanswered: 23 }),
+    grows(held(900, 6), { question: "outage" }),
+  ], Array(7).fill(true));
+});
+
 Deno.test("by line: growth must exceed the noise of a sampled site, and the spare capacity of a table", () => {
   const grows = (a: Held, control: Live = {}) =>
-    growthTo({ a }, { rounds: 3, control }).sites.length > 0;
+    growthTo({ a }, { rounds: 3, rpcs: 2, control }).sites.length > 0;
   const data = { a: held(1600, 5) };
   assertEquals([
     [grows(held(1023, 0)), grows(held(1024, 0))],

@@ -30,12 +30,15 @@ async function ask(
   const played: number[] = [];
   const open = () => {
     const index = played.push(0) - 1;
-    const measureAfter = (count: number, [phase]: Round) => {
-      const rounds = played[index]! += phase?.reads ? count : 0;
+    let ms = 0;
+    const measureAfter = (step: readonly Round[]) => {
+      const busy = step.filter(([phase]) => (phase?.reads ?? 0) > 1);
+      const rounds = played[index]! += busy.length;
+      ms += step.length * 1e6;
       const own = measure(rounds, index);
       if (!own) return undefined;
       const { question: _, rounds: __, isQuiet: ___, ...counts } = lineSample();
-      return { ...counts, ms: rounds * 1e6, requests: rounds * 50, ...own };
+      return { ...counts, ms, requests: rounds * 50, ...own };
     };
     const cluster = { use, play() {}, measure: () => ({}), measureAfter };
     return Promise.resolve(cluster as unknown as Cluster);
@@ -49,10 +52,19 @@ async function ask(
     ...options,
   } as LeakOptions, new Set(bounded));
   const problem = await run.run(open, knownLeaks);
-  const rounds = run.samples.map(({ rounds, isQuiet }) =>
-    isQuiet ? `quiet ${rounds}` : rounds
-  );
-  return { run, problem, text: `${rounds.join(", ")}: ${run.judgement.state}` };
+  // A wait appears once, with its last sample.
+  const rounds = run.samples.flatMap(({ rounds, isQuiet }, i) => {
+    if (!isQuiet) return `${rounds}`;
+    return run.samples[i + 1]?.isQuiet ? [] : `wait until ${rounds}`;
+  });
+  const waitedAfter = run.samples.find((_, i) => run.samples[i + 1]?.isQuiet)
+    ?.rounds;
+  return {
+    run,
+    problem,
+    waitedAfter,
+    text: `${rounds.join(", ")}: ${run.judgement.state}`,
+  };
 }
 
 /** Keeps 5 objects per node in each round. */
@@ -60,64 +72,73 @@ const leaking = (rounds: number, site = {}) => (
   { live: { a: held(1500 * rounds, 15 * rounds, site) } }
 );
 
-Deno.test("question: rounds double until a leak has filled a table, and quiet rounds then cover a deadline and double the run", async () => {
+Deno.test("question: rounds double until a leak has filled a table, a wait covers a deadline and doubles the run, and the rounds repeat", async () => {
   const textWith = async (options: Partial<LeakOptions>) =>
     (await ask((rounds) => leaking(rounds), { options })).text;
   assertEquals([
-    await textWith({ tableLimit: 40 }),
-    await textWith({ tableLimit: 41 }),
+    await textWith({ tableLimit: 80 }),
+    await textWith({ tableLimit: 81 }),
     await textWith({ tableLimit: 1, pace: {} as never }),
   ], [
-    "1, 2, 4, 8, 16, quiet 36: leak",
-    "1, 2, 4, 8, 16, 32, quiet 64: leak",
-    "1, 2, 4, quiet 44: leak",
+    "1, 2, 4, 8, 16, wait until 37, 53: leak",
+    "1, 2, 4, 8, 16, 32, wait until 67, 99: leak",
+    "1, 2, 4, wait until 207, 211: leak",
   ]);
 });
 
-Deno.test("question: with a control, quiet rounds add only a quarter", async () => {
+Deno.test("question: with a control, a wait adds only a quarter", async () => {
   const { text } = await ask(
     (rounds, cluster) => cluster === 0 ? leaking(rounds) : {},
-    { question: "lost", options: { tableLimit: 160 } },
+    { question: "lost", options: { tableLimit: 320 } },
   );
-  assertEquals(text, "1, 2, 4, 8, 16, 32, 64, quiet 80: leak");
+  assertEquals(text, "1, 2, 4, 8, 16, 32, 64, wait until 85, 149: leak");
 });
 
 Deno.test("question: growth needs no further doubling in a leaky library, or if that would endanger the machine", async () => {
-  const cases: [Partial<LineSample>, object, number][] = [
-    [{}, IN_LIBRARY, 4],
-    [{ bytes: 400e6 + 1 }, {}, 4],
-    [{ threads: 2001 }, {}, 4],
-    [{ files: 2001 }, {}, 4],
-    [{ bytes: 400e6, threads: 2000, files: 2000 }, {}, 16],
+  const cases: [Partial<LineSample>, object, string][] = [
+    [{}, IN_LIBRARY, "4, wait until 25, 29"],
+    [{ bytes: 200e6 + 1 }, {}, "4, wait until 207, 211"],
+    [{ threads: 1001 }, {}, "4, wait until 207, 211"],
+    [{ files: 2001 }, {}, "4, wait until 207, 208"],
+    [
+      { bytes: 200e6, threads: 1000, files: 1000 },
+      {},
+      "4, 8, wait until 211, 219",
+    ],
   ];
+  const options = { pace: {} as never };
   for (const [usage, site, rounds] of cases) {
-    const { run } = await ask((n) => ({ ...leaking(n, site), ...usage }));
-    assertEquals(run.samples.at(-2)?.rounds, rounds);
+    const measure = (n: number) => ({ ...leaking(n, site), ...usage });
+    assertEquals(
+      (await ask(measure, { options })).text,
+      `1, 2, ${rounds}: leak`,
+    );
   }
 });
 
-Deno.test("question: growth must outlast a deadline by a quarter", async () => {
-  for (const [msPerRound, rounds] of [[18_750, 4], [18_749, 8]] as const) {
-    const { run } = await ask((n) => ({ ...leaking(n), ms: n * msPerRound }), {
-      options: { tableLimit: 1 },
-    });
-    assertEquals(run.samples.at(-2)?.rounds, rounds);
+Deno.test("question: in real time, growth must last 40 s before the wait", async () => {
+  for (const [msPerRound, rounds] of [[10_000, 4], [9999, 8]] as const) {
+    const { waitedAfter } = await ask(
+      (n) => ({ ...leaking(n), ms: n * msPerRound }),
+      { options: { tableLimit: 1 } },
+    );
+    assertEquals(waitedAfter, rounds);
   }
 });
 
-Deno.test("question: the next doubling must fit into 40 % of the time that was left, also if its cost rises", async () => {
+Deno.test("question: the next doubling and its repetition must fit into 40 % of the time that was left, also if their cost rises", async () => {
   const cases: [(rounds: number) => number, number][] = [
-    [(rounds) => rounds * 0.0124, 32],
-    [(rounds) => rounds * 0.0126, 16],
-    [(rounds) => 0.5 + rounds * 0.0062, 32],
-    [(rounds) => 0.5 + rounds * 0.0063, 16],
-    [(rounds) => rounds ** 2 * 0.00039, 32],
-    [(rounds) => rounds ** 2 * 0.0004, 16],
+    [(rounds) => rounds * 0.0062, 32],
+    [(rounds) => rounds * 0.0063, 16],
+    [(rounds) => 0.5 + rounds * 0.0031, 32],
+    [(rounds) => 0.5 + rounds * 0.0032, 16],
+    [(rounds) => rounds ** 2 * 0.000097, 32],
+    [(rounds) => rounds ** 2 * 0.000098, 16],
   ];
   for (const [spentOn, rounds] of cases) {
     const options = { tableLimit: 10_000 };
-    const { run } = await ask((n) => leaking(n), { options, spentOn });
-    assertEquals(run.samples.at(-2)?.rounds, rounds);
+    const { waitedAfter } = await ask((n) => leaking(n), { options, spentOn });
+    assertEquals(waitedAfter, rounds);
   }
 });
 
@@ -132,7 +153,7 @@ Deno.test("question: a known leak is confirmed as soon as it grows steadily, and
     await outcome({ bounded: ["a"] }),
   ], [
     ["1, 2, 4: steady", true],
-    ["1, 2, 4, 8, 16, quiet 36: leak", false],
+    ["1, 2, 4, 8, wait until 29, 37: leak", false],
     ["1, 2, 4: clear", false],
   ]);
 });
@@ -167,22 +188,27 @@ Deno.test("question: a control that is silent or too large ends the check", asyn
   });
 });
 
+const RUN_MS = 900_000;
+
 /** Looks for lingering memory after 4 rounds that have lost 80 messages. */
-async function lingering(liveAt: (sinceLossMs: number) => Live, lost = 80) {
-  const waits: [phases: number, pauseMs: number | undefined][] = [];
+async function lingering(
+  liveAt: (sinceLossMs: number) => Live,
+  lost = 80,
+  runMs = RUN_MS,
+) {
+  const waits: number[] = [];
   const cluster = {
     use,
     sinceLossMs: 0,
-    measureAfter(phases: number, [phase]: Round) {
-      waits.push([phases, phase?.pauseMs]);
-      cluster.sinceLossMs += phases * (3000 + phase!.pauseMs!);
+    measureAfter({ length }: readonly Round[]) {
+      waits.push(length);
+      cluster.sinceLossMs += length * 3000;
       return { live: liveAt(cluster.sinceLossMs) };
     },
   };
-  const counts = { rounds: 4, unanswered: lost, writes: 1000 };
+  const counts = { rounds: 4, ms: runMs, unanswered: lost, writes: 1000 };
   const samples = [lineSample({ ...counts, live: liveAt(0) })];
-  const round = [{ loses: true }, { loses: false }];
-  const found = await findLingering(cluster as never, samples, round);
+  const found = await findLingering(cluster as never, samples);
   return { found, waits, waitedMs: cluster.sinceLossMs };
 }
 
@@ -197,22 +223,22 @@ Deno.test("lingering: the time of a late release is extrapolated from what is le
       { file: "a", objects: 40, bytes: 4000 },
       { file: "a", objects: 50, bytes: 500 },
     ],
-    stayMs: 129_150 / 0.8,
-  }, [[40, 0], [1, 3000], [1, 3300]]]);
+    stayMs: 130_500 / 0.8,
+  }, [40, 2, 3]]);
 });
 
 Deno.test("lingering: a suspect has half an object for each message that a round loses, and is awaited as long as the run took", async () => {
-  const waited = async (site: Live[string], lost?: number) =>
-    (await lingering(() => ({ site }), lost)).waitedMs;
+  const waited = async (site: Live[string], lost?: number, runMs?: number) =>
+    (await lingering(() => ({ site }), lost, runMs)).waitedMs;
   assertEquals([
     await waited(held(9000, 9)),
     await waited(held(319, 0)),
     await waited(held(9000, 90), 0),
-  ], [0, 0, 0]);
-  const runMs = 5 * 2 * 123_000;
+    await waited(held(9000, 90), 80, 120_000),
+  ], [0, 0, 0, 0]);
   for (const site of [held(1, 10), held(320, 0)]) {
     const ms = await waited(site);
-    assertEquals([ms >= runMs, ms < 1.05 * runMs], [true, true]);
+    assertEquals([ms >= RUN_MS, ms < 1.06 * RUN_MS], [true, true]);
   }
 });
 
@@ -245,10 +271,10 @@ async function trial(
       },
     },
     play([phase]: Round) {
-      steps.push(`${phase?.maxReplies} ${phase?.replies}`);
+      if (phase?.replies) steps.push(`${phase?.maxReplies} ${phase?.replies}`);
       if (phase?.replies === "late") cluster.held.size += heldPerPhase;
     },
-    measureAfter(_: number, [phase]: Round) {
+    measureAfter([[phase]]: [Round]) {
       if (phase?.releases) steps.push(phase.releases);
       if (phase?.releases === "all") replies = 100;
       return { released: 100, live: { a: held(bytesAfter(replies)) } };

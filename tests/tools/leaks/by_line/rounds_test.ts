@@ -10,7 +10,7 @@ import {
   firstRoundOf,
   lengthOf,
   roundOf,
-  withoutRequests,
+  waitOf,
 } from "../../../../lib/tools/leaks/by_line/rounds.ts";
 import type { NoVerdict } from "../../../../lib/tools/leaks/verdict.ts";
 import { lineSample } from "../made_up.ts";
@@ -37,12 +37,19 @@ Deno.test("rounds: a phase with loss is followed by a healed one, and its contro
   assertEquals(controlsOf("lost", round), [
     [BUSY, HEALED].map((phase) => ({ ...phase, replies: undefined })),
   ]);
-  assertEquals([withoutRequests(round), lengthOf(round)], [
-    [{ loses: true }, { loses: false }],
-    6000,
-  ]);
+  assertEquals(lengthOf(round), 6000);
   const [idempotent] = roundOf("lost", { ...LOAD, isIdempotent: true });
   assertEquals(idempotent?.writesToAll, true);
+});
+
+Deno.test("rounds: a wait keeps the losses, and has reads in every tenth round", () => {
+  const wait = waitOf(21, roundOf("outage", LOAD));
+  assertEquals(wait[1], [{ loses: true, reads: 0 }]);
+  assertEquals(wait.flatMap(([phase], i) => phase?.reads ? i : []), [
+    0,
+    10,
+    20,
+  ]);
 });
 
 Deno.test("rounds: only late replies have a second control, in which they get lost", () => {

@@ -7,7 +7,7 @@ import { hasPermissions, test } from "../../../support/permissions.ts";
 import { recordings } from "../recordings.ts";
 
 const CORRECT =
-  /\/(fixed|patient|threaded|closes|alone|limited|recent)$|^gyre\/(?!callbacks-for)/;
+  /\/(fixed|patient|threaded|closes|alone|limited|recent)$|^unusual\/|^gyre\/(?!callbacks-for)/;
 
 const RECORDED = hasPermissions ? recordings() : new Map<string, never>();
 
@@ -23,7 +23,9 @@ for (const [name, all] of RECORDED) {
     const states = questions.map((question) =>
       judge(all.filter((one) => one.question === question)).state
     );
-    assertEquals(states.pop(), leaks ? "leak" : "clear");
+    // A recording that ends in a wait shows only the steady growth before it.
+    const leakState = all.at(-1)!.isQuiet ? "waiting" : "leak";
+    assertEquals(states.pop(), leaks ? leakState : "clear");
     assertEquals(states.filter((state) => state !== "clear"), []);
   });
 }
@@ -33,7 +35,7 @@ type Shape = (
   rounds: number,
 ) => [Record<string, number>, Record<string, number>?];
 
-/** Plays rounds as a run does. The quiet rounds keep `left` of the memory. */
+/** Plays rounds as a run does. A wait keeps `left` of the memory. */
 function stateOf(shape: Shape, left = 1): string {
   // A site called "table" is one object, and the others have one for each 100 bytes.
   const live = (sites: Record<string, number> = {}, share = 1) =>
@@ -45,19 +47,26 @@ function stateOf(shape: Shape, left = 1): string {
       }),
     );
   const samples: LineSample[] = [];
-  for (let rounds = 0; rounds < 1e6;) {
+  // `busy` counts the rounds with requests, and `kept` those whose memory is still there.
+  for (let [busy, kept, rounds] = [0, 0, 0]; rounds < 1e6;) {
     const { state } = judge(samples);
-    if (!["open", "level", "steady"].includes(state)) return state;
+    if (!["open", "level", "steady", "waiting"].includes(state)) return state;
     const isQuiet = state === "steady" && rounds > 64;
-    const busy = rounds;
-    rounds += Math.ceil(state === "level" ? rounds / 4 : rounds || 1);
-    const [sites, control] = shape(isQuiet ? busy : rounds);
+    const count = state === "waiting"
+      ? busy
+      : Math.ceil(state === "level" ? rounds / 4 : rounds || 1);
+    rounds += count;
+    if (!isQuiet) busy += count;
+    // A backlog returns to its peak after a wait.
+    if (!isQuiet && (state !== "waiting" || left === 1)) kept += count;
+    const [sites, control] = shape(kept);
     samples.push({
       ...{ ...noCounts(), ms: 0, bytes: 0, threads: 0, files: 0, writes: 0 },
       ...{ question: "lost", nodes: 3, rounds, isQuiet, delivered: 0 },
       answers: 0,
       released: 0,
-      unanswered: 100 * rounds,
+      unanswered: 100 * busy,
+      requests: busy,
       live: live(sites, isQuiet ? left : 1),
       control: live(control),
     });

@@ -25,7 +25,7 @@ import {
   type LineSample,
   spanOf,
 } from "../samples.ts";
-import { visibleBytes } from "../sensitivity.ts";
+import { boundPerEvent } from "../sensitivity.ts";
 import { THRESHOLDS } from "../thresholds.ts";
 import { describeStay } from "./facts.ts";
 
@@ -101,10 +101,11 @@ function describeSensitivity(
   samples: Readonly<NonEmpty<LineSample>>,
 ): string {
   const { rpcs, unanswered } = lastItem(samples);
-  const each = `less than ${counted(bytes, "byte")} each`;
+  // A rounded bound could be too low.
+  const each = `less than ${bytes} ${bytes === 1 ? "byte" : "bytes"} each`;
   const areMostlyRpcs = rpcs >= THRESHOLDS.most * unanswered;
   if (rpcs === 0 || areMostlyRpcs) return each;
-  const bytesPerRpc = rounded(Math.ceil(visibleBytes(samples) / rpcs));
+  const bytesPerRpc = boundPerEvent(samples, ({ rpcs }) => rpcs);
   return `${each}, or ${bytesPerRpc} for each of their ${counted(rpcs, "RPC")}`;
 }
 
@@ -250,14 +251,14 @@ function explainUncheckedServiceReplies(
   return verdict.verdict === "unknown" ? "they come after that run" : undefined;
 }
 
-/**
- * Names the delays that the check of late replies has left out. It delays them
- * by seconds in real time, and by minutes in virtual time.
- */
+/** Names the delays that the check of late replies has left out. */
 function describeUntriedDelays({ isRealTime }: ByLine): string {
-  if (!isRealTime) return "replies that are only seconds late";
-  const seconds = THRESHOLDS.late.leastMs / 1000;
-  return `replies that miss a timeout of more than ${seconds} s`;
+  const { virtual, real } = THRESHOLDS.late.delayMs;
+  return isRealTime
+    ? `replies that miss a timeout of more than ${real / 1000} s`
+    : `replies that are only seconds late, or miss a timeout of more than ${
+      virtual / 1000
+    } s`;
 }
 
 /** Says why an extra run, such as that with silent services, has no result. */

@@ -45,11 +45,13 @@ export function describeByLine(
   if (run.lingering) return describeLingeringLeak(run.lingering, workload);
   if (!shown) throw new RangeError("a leak needs the samples of its question");
   const text = describeLeak(verdict, run, shown);
+  // A library with a known leak has no deadlines, and the user has nothing to
+  // look for in the code.
+  if (result.library) return text;
   text.statements.push(
-    ...describeWait(run, run.deadlineMs, ": a longer one can look like a leak"),
+    describeWait(run, run.deadlineMs, ": a longer one can look like a leak"),
+    ...nextStep(run.sites),
   );
-  // If a known library leaks, the user has nothing to look for in the code.
-  if (!result.library) text.statements.push(...nextStep(run.sites));
   return text;
 }
 
@@ -63,9 +65,10 @@ function describeNoLeak(
   const withLoss = samples.filter(({ question }) => question === "lost");
   const unchecked = listUncheckedBugs(workload);
   const text = describePass(verdict, run, withLoss, unchecked);
+  if (!run.isRealTime) return text;
   const longestMs = Math.max(...samples.map(({ ms }) => ms));
   text.statements.push(
-    ...describeWait(run, longestMs, ", as nothing was left after that"),
+    describeWait(run, longestMs, ", as nothing was left after that"),
   );
   return text;
 }
@@ -100,7 +103,7 @@ function explainEnd(verdict: NoVerdict, { effort }: LeakResult): string[] {
 }
 
 /**
- * Says how long a run in real time has waited for deadlines.
+ * Says how long a run has waited for deadlines.
  *
  * @param remark The end of the sentence, with its leading punctuation.
  */
@@ -108,12 +111,9 @@ function describeWait(
   { isRealTime }: ByLine,
   ms: number,
   remark: string,
-): string[] {
-  if (!isRealTime) return [];
-  const seconds = Math.round(ms / 1000);
-  return [
-    `It ran in real time, and waited ${seconds} s for deadlines${remark}.`,
-  ];
+): string {
+  const subject = isRealTime ? "It ran in real time, and" : "Gyre";
+  return `${subject} waited ${Math.round(ms / 1000)} s for deadlines${remark}.`;
 }
 
 /** Describes memory that is freed, but later than the workload allows. */
