@@ -40,6 +40,7 @@ export const EACH_LANGUAGE: Checks = {
       "tools/process/run_folder.system",
       "tools/process/wasi/wasi.system",
       "tools/leaks/python_probe.system",
+      "tools/leaks/unusual.system",
       "tools/search/programs/python_races.system",
     ),
     reuses: BINARY,
