@@ -48,8 +48,8 @@ Deno.test("a transaction that misses an earlier write of its node gets a hint", 
 Deno.test("a reply with a log that nobody asked for gets a hint", async () => {
   const withExtraLog: Workload = {
     ...kafkaWorkload,
-    result(reply, operation) {
-      const result = kafkaWorkload.result(reply, operation);
+    result(operation, reply) {
+      const result = kafkaWorkload.result!(operation, reply);
       return operation.f === "committed"
         ? { ...result as object, other: 0 }
         : result;
