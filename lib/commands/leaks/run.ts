@@ -126,7 +126,9 @@ function createLoad(test: ExperimentSettings["test"]): LeakOptions["load"] {
  * Grades a verdict. A leak that needs a silent service fails only with
  * `--strict`, because Maelstrom's services always answer.
  *
- * Promise: With `--strict`, no memory keeps growing if a service answers late, twice or never. Source: docs/solutions/gyre-leaks.md#what-gyre-tries
+ * Promise: With `--strict`, no memory keeps growing if a service answers late,
+ * twice or never.
+ * Source: docs/solutions/gyre-leaks.md#what-gyre-tries
  */
 function judge(
   verdict: LeakResult["verdict"],

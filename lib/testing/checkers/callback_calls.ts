@@ -73,7 +73,9 @@ function isTimeout(call: SeenCall): boolean {
 /**
  * Finds a callback that was called twice, too early, or with a wrong argument.
  *
- * Promise: A node calls a callback only once, with its reply, or after 2 s with an error or `None`. Source: docs/solutions/callback-exercise.md#whether-callbacks-are-called
+ * Promise: A node calls a callback only once, with its reply, or after 2 s with
+ * an error or `None`.
+ * Source: docs/solutions/callback-exercise.md#whether-callbacks-are-called
  */
 export function findWrongCall(
   group: CallGroup,
@@ -141,7 +143,9 @@ export function listDue(
 /**
  * Finds a callback that is due, but was never called. One that has no reply comes first.
  *
- * Promise: A node calls the callback of each RPC that has ended. Source: the exercise, "Removes expired callbacks and invokes them with a timeout error"
+ * Promise: A node calls the callback of each RPC that has ended.
+ * Source: the exercise, "Removes expired callbacks and invokes them with a timeout
+ * error"
  *
  * @param due The result of {@linkcode listDue}.
  * @param dueAtMs The time at which they were due, on the clock of the calls.
@@ -200,7 +204,9 @@ export function wasAnsweredInTime(rpc: Rpc): boolean {
  * Finds a callback that was called long after a count that it should have left. Among
  * many pending RPCs, the counts alone can hide that.
  *
- * Promise: A node calls an expired callback when it removes it, which is within 3 s. Source: docs/solutions/callback-exercise.md#whether-callbacks-are-called
+ * Promise: A node calls an expired callback when it removes it, which is within
+ * 3 s.
+ * Source: docs/solutions/callback-exercise.md#whether-callbacks-are-called
  *
  * @param counts All counts of the node, in order.
  */

@@ -40,7 +40,9 @@ interface Reason {
  * Explains a node's first wrong count, if it has one. If the node keeps expired
  * callbacks, the problem may cite a later count that shows this more clearly.
  *
- * Promise: A count equals the number of outstanding RPCs, each of which ends with its first reply or after 2 to 3 s. Source: docs/solutions/callback-exercise.md#the-callback-exercise
+ * Promise: A count equals the number of outstanding RPCs, each of which ends
+ * with its first reply or after 2 to 3 s.
+ * Source: docs/solutions/callback-exercise.md#the-callback-exercise
  *
  * @param counts All counts of the node, in order.
  * @param rpcs All RPCs of the node.

@@ -13,7 +13,8 @@ import type { Problem } from "./finding.ts";
  * Finds a timestamp that has outlived its callback. A node may keep the timestamp of
  * an answered RPC until its deadline.
  *
- * Promise: A node removes old entries from `callback_times`. Source: docs/solutions/callback-exercise.md#whether-callbacks-are-called
+ * Promise: A node removes old entries from `callback_times`.
+ * Source: docs/solutions/callback-exercise.md#whether-callbacks-are-called
  *
  * @param counts All counts of the node, in order. They must be correct.
  * @param graceMs The extra time that the node gets.

@@ -172,7 +172,8 @@ function hasFailed({ f, unanswered, code }: HistoryEntry): boolean {
 /**
  * Finds a request without a proper reply.
  *
- * Promise: A node answers each request. Source: docs/solutions/callback-exercise.md#the-callback-exercise
+ * Promise: A node answers each request.
+ * Source: docs/solutions/callback-exercise.md#the-callback-exercise
  */
 function findFailedRequest(
   entries: readonly HistoryEntry[],
@@ -190,7 +191,8 @@ function findFailedRequest(
 /**
  * Finds an RPC that was never sent, or whose `msg_id` is missing or reused.
  *
- * Promise: Each RPC reaches its target with a new `msg_id`. Source: docs/solutions/callback-exercise.md#the-callback-exercise
+ * Promise: Each RPC reaches its target with a new `msg_id`.
+ * Source: docs/solutions/callback-exercise.md#the-callback-exercise
  */
 function findWrongRpc(
   fires: readonly HistoryEntry[],

@@ -232,7 +232,8 @@ export class RpcOracle {
   /**
    * Settles an RPC with its reply, and checks "fresh-ids".
    *
-   * Promise: No process of a node repeats the ids of an earlier one. Source: docs/reference/node-api.md#the-nodes-options
+   * Promise: No process of a node repeats the ids of an earlier one.
+   * Source: docs/reference/node-api.md#the-nodes-options
    */
   #acceptReply(rpc: ObservedRpc, reply: Message, sequence: number): void {
     const now = this.#world.now();

@@ -82,7 +82,8 @@ type Report = (text: string, nodeIds: readonly string[]) => void;
  * snapshot may have a label, or list its items in any order. So the first
  * difference of states either explains a later failure, or becomes a hint.
  *
- * Promise: Replicas that have applied the same commands give the same results. Source: docs/reference/replica.md#the-state-machine
+ * Promise: Replicas that have applied the same commands give the same results.
+ * Source: docs/reference/replica.md#the-state-machine
  */
 export class ReplicaComparison {
   /** The calls of the machines, for the check of `save` and `restore`. */

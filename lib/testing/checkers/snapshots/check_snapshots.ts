@@ -40,7 +40,9 @@ export interface SnapshotVerdict {
 /**
  * Tests `save` and `restore`.
  *
- * Promise: A machine that has restored a snapshot gives the same results as one that has applied every command. Source: docs/reference/simulation.md#save-and-restore
+ * Promise: A machine that has restored a snapshot gives the same results as one
+ * that has applied every command.
+ * Source: docs/reference/simulation.md#save-and-restore
  */
 export function checkSnapshots(
   record: MachineRecord,

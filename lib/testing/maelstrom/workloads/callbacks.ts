@@ -119,7 +119,8 @@ export const callbacksWorkload: Workload = {
  * Whether a reported count is wrong. A final count must be 0, and any other a
  * non-negative integer.
  *
- * Promise: No callback stays pending for good. Source: the exercise, "Removes expired callbacks"
+ * Promise: No callback stays pending for good.
+ * Source: the exercise, "Removes expired callbacks"
  */
 function hasWrongCount(
   { f, status, final, result }: HistoryEntry,

@@ -205,7 +205,8 @@ export class ProcessTurns {
    * Passes a line to the node, and informs the oracle. Advances the clock by
    * the handling time, and reports a violation if the node throws.
    *
-   * Promise: An override of `receive` never throws. Source: docs/reference/node-api.md#subclasses
+   * Promise: An override of `receive` never throws.
+   * Source: docs/reference/node-api.md#subclasses
    */
   passLine(node: AnyNode, envelope: Envelope): void {
     const { line, number, message, garbled, readableAt } = envelope;

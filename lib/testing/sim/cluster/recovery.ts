@@ -56,7 +56,8 @@ interface Progress {
  * starts from the first operation. A node makes progress once all operations of
  * an attempt have succeeded.
  *
- * Promise: A majority of the nodes can serve requests without the others. Source: docs/nodes/testing.md#checks
+ * Promise: A majority of the nodes can serve requests without the others.
+ * Source: docs/nodes/testing.md#checks
  */
 export class Recovery {
   readonly #world: RecoveryWorld;

@@ -26,7 +26,8 @@ export interface ReplyProblem {
 /**
  * Describes a reply that took longer than the client's timeout.
  *
- * Promise: No overdue reply is sent. Source: docs/nodes/testing.md#checks
+ * Promise: No overdue reply is sent.
+ * Source: docs/nodes/testing.md#checks
  */
 export function describeLateReply(
   { entry: { node, index }, type }: AnsweredRequest,
@@ -47,7 +48,8 @@ export function describeLateReply(
 /**
  * Describes a second reply to the same request.
  *
- * Promise: No request gets two replies. Source: docs/nodes/testing.md#checks
+ * Promise: No request gets two replies.
+ * Source: docs/nodes/testing.md#checks
  */
 export function describeRepeatedReply(
   { entry: { node, index }, type }: AnsweredRequest,
@@ -63,7 +65,8 @@ export function describeRepeatedReply(
  * Checks the type and fields of a non-error reply. Returns `undefined` if the
  * reply is well-formed.
  *
- * Promise: Replies have the type and fields that Maelstrom accepts. Source: docs/nodes/testing.md#checks
+ * Promise: Replies have the type and fields that Maelstrom accepts.
+ * Source: docs/nodes/testing.md#checks
  */
 export function findFormatProblem(
   { entry: { node, index }, type }: AnsweredRequest,

@@ -75,7 +75,8 @@ function unansweredRequest(progress: Progress): SendBody | undefined {
  * Until a node has completed its set-up once, a request is retried only if the
  * node was paused, because Maelstrom gives up on a node that is simply too slow.
  *
- * Promise: Nodes answer `init` and `topology`. Source: docs/nodes/testing.md#checks
+ * Promise: Nodes answer `init` and `topology`.
+ * Source: docs/nodes/testing.md#checks
  */
 export class SetUp {
   readonly #world: SetUpWorld;

@@ -62,7 +62,9 @@ export class UnfinishedWork {
   /**
    * Describes the work that must end and hasn't, if there is any.
    *
-   * Promise: In the end, no handler owes a reply, and nothing waits for a real timer, a file or the network. Source: docs/nodes/testing.md#checks
+   * Promise: In the end, no handler owes a reply, and nothing waits for a real
+   * timer, a file or the network.
+   * Source: docs/nodes/testing.md#checks
    */
   describeProblem(): string | undefined {
     const [oldest, ...others] = this.#required

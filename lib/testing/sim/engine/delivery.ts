@@ -232,7 +232,8 @@ export class Delivery {
   /**
    * Checks the schema of a successful reply to a set-up request, such as `topology`.
    *
-   * Promise: Replies have the fields that Maelstrom accepts. Source: docs/nodes/testing.md#checks
+   * Promise: Replies have the fields that Maelstrom accepts.
+   * Source: docs/nodes/testing.md#checks
    */
   #checkSetUpReply({ src, body }: Message): void {
     const { recorder, workload } = this.#parts;
@@ -305,7 +306,8 @@ export class Delivery {
    * Reports a violation if a node has sent a message to an unknown id.
    * Maelstrom would stop reading the output of such a node.
    *
-   * Promise: Every message's destination exists. Source: docs/nodes/testing.md#checks
+   * Promise: Every message's destination exists.
+   * Source: docs/nodes/testing.md#checks
    */
   #checkUnknownReceiver(src: string, dest: string): void {
     const { processes, services } = this.#parts;

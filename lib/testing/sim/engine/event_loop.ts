@@ -154,7 +154,8 @@ export class EventLoop {
    * Runs the next intervention or event. Returns a reason if the loop must stop
    * instead, as it does when the check "limit" fails.
    *
-   * Promise: A run takes at most `maxEvents` steps. Source: docs/reference/simulation.md#options
+   * Promise: A run takes at most `maxEvents` steps.
+   * Source: docs/reference/simulation.md#options
    */
   #runNext(limit: StepLimit | undefined): StopReason | "continue" {
     const { scheduler, recorder, options: { maxEvents } } = this.#parts;

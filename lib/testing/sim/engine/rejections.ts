@@ -9,7 +9,8 @@ import type { LogEntry } from "../options.ts";
 /**
  * The name of the check that an unhandled rejection fails.
  *
- * Promise: Every rejected promise is handled. Source: docs/nodes/testing.md#checks
+ * Promise: Every rejected promise is handled.
+ * Source: docs/nodes/testing.md#checks
  */
 export const UNHANDLED_CHECK = "unhandled";
 

@@ -8,7 +8,8 @@ import type { SharedParts } from "./parts.ts";
 /**
  * The user's checks. Each problem that they find is a violation.
  *
- * Promise: The user's own checks find no problem. Source: docs/reference/simulation.md#your-own-checks
+ * Promise: The user's own checks find no problem.
+ * Source: docs/reference/simulation.md#your-own-checks
  */
 export class UserChecks {
   readonly #checks: readonly Check[];

@@ -67,7 +67,8 @@ function findRun(
 /**
  * Reports lingering memory as a leak, if the test limits the lifetime of callbacks.
  *
- * Promise: In the callback exercise, each callback is gone after 3 s. Source: docs/solutions/callback-exercise.md#the-callback-exercise
+ * Promise: In the callback exercise, each callback is gone after 3 s.
+ * Source: docs/solutions/callback-exercise.md#the-callback-exercise
  */
 function concludeLingering(
   runs: readonly QuestionRun[],
@@ -127,7 +128,9 @@ function collectFacts(
 /**
  * Reports the sites that have kept growing in one of the questions.
  *
- * Promise: Without new data, no memory keeps growing in a healthy cluster, after lost messages, in an outage, or with late or repeated replies. Source: docs/solutions/gyre-leaks.md#what-gyre-tries
+ * Promise: Without new data, no memory keeps growing in a healthy cluster,
+ * after lost messages, in an outage, or with late or repeated replies.
+ * Source: docs/solutions/gyre-leaks.md#what-gyre-tries
  */
 function concludeLeak(
   run: QuestionRun,

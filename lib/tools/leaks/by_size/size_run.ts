@@ -283,7 +283,9 @@ function findLeakyLibrary(
 /**
  * Reports memory, threads or files that have kept growing.
  *
- * Promise: Without new data, a node whose peers never answer doesn't keep growing. Source: docs/solutions/gyre-leaks.md#languages
+ * Promise: Without new data, a node whose peers never answer doesn't keep
+ * growing.
+ * Source: docs/solutions/gyre-leaks.md#languages
  */
 function createLeak(
   { resource, growth: [from, , to] }: Growing,

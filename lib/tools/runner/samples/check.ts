@@ -70,7 +70,8 @@ export function isFailed(result: SampleResult): result is FailedSample {
  * Whether the program, or one of its threads, has crashed while a reply was
  * missing. That fails a sample even if the sample doesn't list the reply.
  *
- * Promise: A program doesn't crash instead of answering a request. Source: docs/reference/verdicts.md#replies-that-a-sample-leaves-out
+ * Promise: A program doesn't crash instead of answering a request.
+ * Source: docs/reference/verdicts.md#replies-that-a-sample-leaves-out
  */
 export function hasCrashed(result: SampleResult): boolean {
   const { exit, error, unanswered, lines, sample } = result;

@@ -47,7 +47,9 @@ export interface Comparison {
 /**
  * Compares the printed lines with a sample.
  *
- * Promise: A program prints a sample's expected lines, in their order, before it exits. Source: docs/solutions/callback-exercise.md#samples
+ * Promise: A program prints a sample's expected lines, in their order, before
+ * it exits.
+ * Source: docs/solutions/callback-exercise.md#samples
  */
 export function compare(sample: Sample, lines: readonly string[]): Comparison {
   const expected = fillWildcards(sample.expected, lines);

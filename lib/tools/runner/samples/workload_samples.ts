@@ -58,7 +58,8 @@ function chooseMode(
 /**
  * Converts the results of samples to the findings of a test.
  *
- * Promise: A solution passes both sample cases. Source: the exercise, "Sample Test Cases"
+ * Promise: A solution passes both sample cases.
+ * Source: the exercise, "Sample Test Cases"
  */
 export function sampleFindings(results: readonly SampleResult[]): Finding[] {
   if (results.length === 0) return [];

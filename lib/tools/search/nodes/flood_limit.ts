@@ -20,10 +20,11 @@ const MAX_STEPS = { perSecond: 10_000, perRequest: 8 };
  * Adds a check that ends a simulation at a flood, or at an endless loop of
  * retries.
  *
+ * Promise: A run with a flood or endless retries ends without a verdict.
+ * Source: docs/troubleshooting.md#there-is-no-verdict
+ *
  * @param share The fraction of the usual limit that applies.
  * @param retries The detector of endless retries, if the run has one.
- *
- * Promise: A run with a flood or endless retries ends without a verdict. Source: docs/troubleshooting.md#there-is-no-verdict
  */
 export function withFloodLimit(
   options: SimulationOptions,

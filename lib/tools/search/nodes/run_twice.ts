@@ -22,9 +22,10 @@ interface Difference {
  * Runs a simulation twice. Returns the result of the first run, marked as
  * failed if the second run has a different trace.
  *
- * @param listeners The callbacks for the trace and the log of the first run.
+ * Promise: With `--twice`, both runs of a seed are identical.
+ * Source: docs/reference/options.md#gyre-sim
  *
- * Promise: With `--twice`, both runs of a seed are identical. Source: docs/reference/options.md#gyre-sim
+ * @param listeners The callbacks for the trace and the log of the first run.
  */
 export async function runTwice(
   options: SimulationOptions,
