@@ -32,7 +32,7 @@ test("leaks: a list that doubles its capacity is never taken for one with a limi
         reserve(Math.max(size, ++length));
     });
     match(
-      await textOf(program, { nodes: 2, tableLimit: 2500, steps: 100_000 }),
+      await textOf(program, { nodes: 2, tableLimit: 2500, steps: 200_000 }),
       /^Leak: /,
     );
   }

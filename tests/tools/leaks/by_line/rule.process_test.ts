@@ -23,9 +23,7 @@ for (const [name, all] of RECORDED) {
     const states = questions.map((question) =>
       judge(all.filter((one) => one.question === question)).state
     );
-    // A recording that ends in a wait shows only the steady growth before it.
-    const leakState = all.at(-1)!.isQuiet ? "waiting" : "leak";
-    assertEquals(states.pop(), leaks ? leakState : "clear");
+    assertEquals(states.pop(), leaks ? "leak" : "clear");
     assertEquals(states.filter((state) => state !== "clear"), []);
   });
 }
