@@ -44,7 +44,8 @@ export function printRefusal(
     passed: false,
     candidates: programError?.candidates,
     reservations: [],
-    text: error.message.split("\n"),
+    text: [error.output?.trimEnd(), error.message]
+      .flatMap((text) => text?.split("\n") ?? []),
   };
   const lines = ids.map((id) => ({ challenge: { id }, ...json }));
   for (const line of lines.length > 0 ? lines : [json]) {

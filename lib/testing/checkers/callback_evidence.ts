@@ -44,6 +44,7 @@ export interface CountedNode {
  * - `calls`: the node has made one call for each of its RPCs.
  * - `unlogged-calls`: its log lacks some lines. `keys` has the `msg_id` of one such
  *   RPC, unless a buffer may still hold the lines.
+ * - `repeated-calls`: its log has each line several times, as with two log handlers.
  * - `awaited-calls`: a call is still missing, and further RPCs may show why.
  * - `unseen-calls`: Gyre can't see all calls, or can't tell them from other calls.
  */
@@ -84,10 +85,16 @@ function judgeLog(
   graceMs: number,
 ): Problem | Pass {
   const groups = groupLoggedCalls(rpcs, lines);
-  // While lines are missing, a surplus one may be a damaged line, or have a wrong id.
   // The final RPCs only serve as evidence on the others.
-  if (groups.filter(lacksCall).every((group) => rpcOf(group).trigger.final)) {
-    return findAnyWrongCall(groups, node) ?? { check: "calls" };
+  const judged = groups.filter((group) => !rpcOf(group).trigger.final);
+  if (judged.length > 0 && judged.every(({ calls }) => calls.length > 1)) {
+    return { check: "repeated-calls" };
+  }
+  // While lines are missing, a surplus one may be a damaged line, or have a wrong id.
+  if (!judged.some(lacksCall)) {
+    const wrong = findAnyWrongCall(groups, node);
+    if (wrong === undefined) return { check: "calls" };
+    return { ...wrong, text: `${wrong.text}, according to its log` };
   }
   const logged = groups.filter((group) => !lacksCall(group));
   const due = listDue(counts, lastRequestMsOf(logged), graceMs);

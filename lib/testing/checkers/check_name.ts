@@ -50,6 +50,7 @@ export type CheckName =
   | "awaited-calls"
   | "unseen-calls"
   | "unlogged-calls"
+  | "repeated-calls"
   | "reported-number"
   | "scan-errors"
   | "proof"

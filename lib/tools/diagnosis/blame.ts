@@ -22,6 +22,7 @@ import type { Rejection } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 import {
   findCrash,
+  findDeadThread,
   findExit,
   findSilencingError,
 } from "./analysis/node_error.ts";
@@ -95,7 +96,10 @@ function blameCauseOrError(run: Case): BlameWithFilter | undefined {
   const { node, atMs } = threadError;
   // Both point to one node, so the error only adds its time and its log.
   if (node === blame?.node) return { ...blame, atMs, filter: { ends: [node] } };
-  return outranksError === "elsewhere" ? blame : blameNode(node, atMs);
+  if (outranksError === "elsewhere") return blame;
+  // An error that isn't tied to the failure may be harmless, so it is only the last resort.
+  const isTied = threadError.silences || findDeadThread(result) !== undefined;
+  return blame && !isTied ? blame : blameNode(node, atMs);
 }
 
 function blameNode(node: string, atMs: number): Blame {

@@ -1,7 +1,6 @@
 /**
  * The nodes of a test as processes: their starts, signals, crashes and logs.
  */
-import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { join } from "node:path";
 import { isClient } from "../../testing/causes/messages/message.ts";
 import { IN_REAL_TIME } from "../process/guest.ts";
@@ -21,7 +20,11 @@ import {
 } from "./crash_words.ts";
 import { LastInputs } from "./last_inputs.ts";
 import { LogErrors, type TimedError } from "./log_errors.ts";
-import { chooseError } from "./silencing_error.ts";
+import {
+  type Activity,
+  chooseError,
+  listOtherErrors,
+} from "./silencing_error.ts";
 import { LoggedMistakes } from "./logged_mistakes.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
@@ -279,28 +282,33 @@ export class Processes {
   /**
    * Returns an error in the log of each node's latest process, or else its last warning.
    *
-   * @param history The clients' operations, which show at which error a node fell silent.
+   * @param activity Shows at which error a node fell silent.
    */
-  warnings(history: readonly HistoryEntry[]): Record<string, TimedError> {
+  warnings(activity: Activity): Record<string, TimedError> {
     const latestLogs = new Map(
       this.#logs.map(({ node, errors }) => [node, errors]),
     );
     const warnings: Record<string, TimedError> = {};
     for (const [node, errors] of latestLogs) {
       const logged = errors.warnings().map((error) => ({ ...error, node }));
-      const warning = chooseError(logged, history);
+      const warning = chooseError(logged, activity);
       if (warning) warnings[node] = warning;
     }
     return warnings;
   }
 
-  /** Returns the crashes so far, and the uncaught error of a thread that matters most. */
-  errors(history: readonly HistoryEntry[] = []): NodeErrors {
+  /** Returns the crashes so far, and the uncaught errors of threads. */
+  errors(activity: Activity = { history: [], messages: [] }): NodeErrors {
     const uncaught = this.#logs.flatMap(({ node, errors }) =>
       errors.threadErrors().map((error) => ({ ...error, node }))
     ).sort((a, b) => a.atMs - b.atMs);
-    const threadError = chooseError(uncaught, history);
-    return { pipeEvents: this.#events, threadError, crash: this.#crash };
+    const threadError = chooseError(uncaught, activity);
+    return {
+      pipeEvents: this.#events,
+      threadError,
+      otherThreadErrors: threadError && listOtherErrors(threadError, uncaught),
+      crash: this.#crash,
+    };
   }
 
   /**

@@ -126,6 +126,8 @@ interface Traffic {
 export interface NodeErrors {
   /** The uncaught error of a thread at which a node fell silent, or else the first one. */
   threadError?: ThreadError | undefined;
+  /** A few uncaught errors from other lines of code. */
+  otherThreadErrors?: ThreadError[] | undefined;
   /** The first crash of a node. */
   crash?: NodeCrash | undefined;
   /**

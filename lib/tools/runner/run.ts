@@ -35,6 +35,7 @@ import {
 } from "./judge.ts";
 import { type Lag, watchLag } from "./lag.ts";
 import { Load } from "./load.ts";
+import type { TimedError } from "./log_errors.ts";
 import { type CausedFault, Nemesis } from "./nemesis.ts";
 import type { Rejection, TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
@@ -554,8 +555,18 @@ export class TestRun {
     const outcome = failure === undefined
       ? combineOutcomes(findings)
       : "failed";
-    const { threadError, crash } = this.#processes.errors(history);
-    const startMs = this.#startUs / 1000;
+    const activity = {
+      history,
+      nodes: this.#options.nodeIds,
+      messages: messages.kept,
+      messageCount: messages.count,
+    };
+    const { threadError, otherThreadErrors, crash } = this.#processes
+      .errors(activity);
+    const shifted = <Error extends TimedError>(error: Error): Error => ({
+      ...error,
+      atMs: error.atMs - this.#startUs / 1000,
+    });
     const refusal = outcome === "valid" ? undefined : this.#processes.refusal();
     const verdict: Pick<TestResult, "outcome" | "failure" | "findings"> =
       refusal
@@ -573,24 +584,21 @@ export class TestRun {
       rejections,
       causedFaults: this.#nemesis.faults,
       leadership: this.#elections?.leadership,
-      warnings: this.#processes.warnings(history),
+      warnings: this.#processes.warnings(activity),
       mistakes: this.#processes.mistakes.first,
-      threadError: threadError &&
-        { ...threadError, atMs: threadError.atMs - startMs },
-      crash: crash && { ...crash, atMs: crash.atMs - startMs },
+      threadError: threadError && shifted(threadError),
+      otherThreadErrors: otherThreadErrors?.map(shifted),
+      crash: crash && shifted(crash),
       pipeEvents: this.#processes.pipeEvents(this.#loadMs),
       races: threads.races,
       stacks: threads.stacks,
       looping: threads.looping,
       slowedLoop,
       endlessLoop,
-      history,
+      ...activity,
       dataKind: this.#workload.dataKind,
-      nodes: this.#options.nodeIds,
       setUp: messages.setUp,
       startUs: this.#startUs,
-      messages: messages.kept,
-      messageCount: messages.count,
       messagesBetweenNodes: messages.betweenNodes,
       loadMs: this.#loadMs,
       lag: this.#loadLag,

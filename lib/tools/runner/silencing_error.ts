@@ -1,24 +1,73 @@
 /**
- * Finds the error at which a node stopped answering. A node may log several errors, and
- * those of a thread that serves no client are often harmless.
+ * Finds the error at which a node stopped answering its clients, or talking to its peers.
+ * A node may log several errors, and those of a thread that serves nobody are harmless.
  */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
+import { groupBy } from "../../util/group_by.ts";
 import type { TimedError } from "./log_errors.ts";
+import type { TestResult } from "./result.ts";
+
+/** What the nodes did in a run. Its times count as those of the errors do. */
+export interface Activity
+  extends Pick<TestResult, "history" | "messages" | "nodes"> {
+  /** The number of all messages. In a long run, `messages` has only the first ones. */
+  messageCount?: number;
+}
 
 /** An error that comes at most this long after a request may be its handler's, in ms. */
 const HANDLING_MS = 1000;
+/** The number of errors that a verdict lists beside the chosen one. */
+const MAX_OTHER_ERRORS = 3;
 
 /**
- * Returns the error that silenced its node, with the flag `silences`, or else the first one.
+ * Returns the error that silenced its node, with the flag `silences`. Without one, returns
+ * the error after which a node withheld an addition, or else the first error.
  *
- * @param errors The errors in the order of their times, which count as those of `history` do.
+ * @param errors The errors in the order of their times.
  */
 export function chooseError<Error extends TimedError>(
   errors: readonly Error[],
-  history: readonly HistoryEntry[],
+  activity: Activity,
 ): Error | undefined {
+  const { history } = activity;
   const silencing = errors.find((error) => precedesSilence(error, history));
-  return silencing ? { ...silencing, silences: true } : errors[0];
+  if (silencing) return { ...silencing, silences: true };
+  return errors.find((error) => precedesWithholding(error, activity)) ??
+    errors[0];
+}
+
+/** Returns the first error from each other line of code, because the chosen one may be harmless. */
+export function listOtherErrors<Error extends TimedError>(
+  chosen: TimedError,
+  errors: readonly Error[],
+): Error[] {
+  const origins = groupBy(errors, originOf);
+  origins.delete(originOf(chosen));
+  return [...origins.values()].slice(0, MAX_OTHER_ERRORS)
+    .map(([first]) => first);
+}
+
+function originOf({ stack: [place] = [], text }: TimedError): string {
+  return place ? `${place.file}:${place.line}` : text;
+}
+
+/**
+ * Whether a node has stopped talking to its peers at an error: it did so before, but not
+ * after its last addition.
+ */
+export function precedesWithholding(
+  { node, atMs }: TimedError,
+  { history, messages, messageCount = 0, nodes = [] }: Activity,
+): boolean {
+  if (messages.length < messageCount) return false;
+  const lastSent = messages.findLast(({ src, dest, line }) =>
+    src === node && nodes.includes(dest) && !line.includes('"in_reply_to"')
+  );
+  const lastAddition = history.findLast((entry) =>
+    entry.node === node && entry.f === "add" && entry.status === "ok"
+  );
+  if (!lastSent || !lastAddition) return false;
+  return lastSent.sentUs / 1000 <= Math.min(atMs, lastAddition.invokedAt);
 }
 
 /**

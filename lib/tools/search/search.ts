@@ -11,9 +11,7 @@ import type {
 import { remedyMissingEntry } from "../diagnosis/analysis/missing_entry.ts";
 import type { Grade } from "../diagnosis/analysis/ending.ts";
 import {
-  findCrash,
   findLeadingError,
-  findSuspectThread,
   hasStack,
 } from "../diagnosis/analysis/node_error.ts";
 import {
@@ -441,7 +439,7 @@ export class Search {
     if (run.options.forcesElections) return undefined;
     const { races = [], hasPauses } = run.result;
     const isThorough = this.#plan.isVerbose && races.length === 0;
-    const error = findCrash(run.result) ?? findSuspectThread(run.result);
+    const error = findLeadingError(run.result);
     if (hasStack(error) && !isThorough) {
       const notes = [...run.notes ?? [], SWITCH_NOT_TESTED];
       return hasPauses ? { ...run, notes } : undefined;

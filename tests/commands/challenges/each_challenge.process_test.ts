@@ -230,3 +230,11 @@ test("a challenge that goes to the program gets a warning", async () => {
   match(stderr, /3c is an argument for the program/);
   match(stderr, /4 is an argument .* lin-kv\. .* run: .* test 4 --bin /);
 });
+
+Deno.test("--json has the compiler's output for a program that doesn't build", async () => {
+  const { stdout } = await runs("2 --bin x --json", { 2: UNBUILT });
+  assertEquals(JSON.parse(stdout[0]!).text, [
+    "undefined: x",
+    "it can't be built",
+  ]);
+});

@@ -293,7 +293,10 @@ for (const minor of byForm([9], MINORS)) {
   for (const [name, changes] of Object.entries(WATCHED)) {
     test(`Gyre sees the calls with ${name}`, async () => {
       const text = await gyre(TEST, changes);
-      match(text, /^Valid: .*the callbacks were called once for each RPC/);
+      match(
+        text,
+        /^Valid: .*the callbacks got as many calls as there were RPCs/,
+      );
       doesNotMatch(text, /Not checked: .*callback is called/);
     });
   }
@@ -327,7 +330,10 @@ for (const minor of byForm([9], MINORS)) {
       ),
     );
     match(wrong!, /never called it/);
-    match(right!, /^Valid: .*the callbacks were called once for each RPC/);
+    match(
+      right!,
+      /^Valid: .*the callbacks got as many calls as there were RPCs/,
+    );
   });
 
   test("a search doesn't fail the correct solution", async () =>

@@ -29,7 +29,10 @@ const test = (...program: string[]) =>
 Deno.test("callbacks: Gyre's node passes, and logs its calls", async () => {
   const { code, stdout } = await test(MAIN);
   assertEquals(code, 0, stdout);
-  assertStringIncludes(stdout, "the callbacks were called once for each RPC");
+  assertStringIncludes(
+    stdout,
+    "the callbacks got as many calls as there were RPCs",
+  );
 });
 
 Deno.test("callbacks: a correct solution in Python passes, and the verdict names each mistake", async () => {

@@ -1,5 +1,5 @@
 /** The checks of the events inside a node: calls, timestamps and reported numbers. */
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import type { SeenRpc } from "../../../lib/testing/checkers/callback_counts.ts";
 import type {
   Argument,
@@ -373,6 +373,17 @@ Deno.test("logged calls: a line may come late, but not early or twice", () => {
   assertEquals(verdictWith({ calls: [[7000]] }), "calls");
   assertEquals(verdictWith({ calls: [[1900]] }), "called-early");
   assertEquals(verdictWith(TWICE), "called-twice");
+});
+
+Deno.test("logged calls: a log that repeats every line proves nothing", () => {
+  const answered: Sent = { replyMs: 5, calls: [[5], [5]] };
+  const expired: Sent = { calls: [[2400], [2400]] };
+  const setting = { ...LOGGED, witnessMs: null };
+  assertEquals(verdict([answered, expired], setting), "repeated-calls");
+  assertMatch(
+    failure([answered, EXPIRED], LOGGED)!.text,
+    /twice: .*, according to its log$/,
+  );
 });
 
 Deno.test("logged calls: a run fails if three RPCs of one outcome, and only those, lack their lines", () => {

@@ -93,9 +93,14 @@ Deno.test("blame: a failed set-up points to the node of the last message", () =>
   assertEquals(blameIn({ outcome: "unknown" }, init)?.node, "n4");
 });
 
-Deno.test("blame: an uncaught error moves the blame to its node and time", () => {
+Deno.test("blame: an error that silences a node moves the blame to that node and time", () => {
   for (const node of ["n0", "n1"]) {
-    const threadError = { node, atMs: 2, text: "boom" };
+    const threadError = {
+      node,
+      atMs: 2,
+      text: "boom",
+      silences: true as const,
+    };
     const { blame, filter } = examined(
       resultOf(echo, { findings: [finding()], threadError }),
     );
@@ -103,6 +108,12 @@ Deno.test("blame: an uncaught error moves the blame to its node and time", () =>
       ends: [node],
     }]);
   }
+});
+
+Deno.test("blame: an error that may be harmless doesn't move the blame to another node", () => {
+  const threadError = { node: "n1", atMs: 2, text: "boom" };
+  const result = resultOf(echo, { findings: [finding()], threadError });
+  assertEquals(examined(result).blame?.node, "n0");
 });
 
 Deno.test("blame: only a strict test blames the node of a hint", () => {

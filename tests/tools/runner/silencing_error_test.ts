@@ -1,6 +1,10 @@
 import { assertEquals } from "@std/assert";
 import type { TimedError } from "../../../lib/tools/runner/log_errors.ts";
-import { chooseError } from "../../../lib/tools/runner/silencing_error.ts";
+import type { SentMessage } from "../../../lib/tools/runner/network.ts";
+import {
+  chooseError,
+  listOtherErrors,
+} from "../../../lib/tools/runner/silencing_error.ts";
 import { historyOf, SILENT } from "../../support/runner/records.ts";
 
 const errorAt = (atMs: number, node = "n0"): TimedError => ({
@@ -13,8 +17,8 @@ const ignored = (invokedAt: number) => ({ ...SILENT, node: "n0", invokedAt });
 
 /** Whether an error of n0 at 5 s counts as the start of its silence. */
 function silences(...requests: object[]): boolean {
-  return chooseError([errorAt(5000)], historyOf(...requests))?.silences ===
-    true;
+  const activity = { history: historyOf(...requests), messages: [] };
+  return chooseError([errorAt(5000)], activity)?.silences === true;
 }
 
 Deno.test("an error silences a node that ignores the request in hand, or the next one", () => {
@@ -39,6 +43,32 @@ Deno.test("the silencing error is chosen among harmless ones, and otherwise the 
     errorAt(9000),
   ];
   const history = historyOf(answered(0), answered(3000), ignored(6000));
-  assertEquals(chooseError(errors, history), { ...errors[2]!, silences: true });
-  assertEquals(chooseError(errors, []), errors[0]);
+  assertEquals(chooseError(errors, { history, messages: [] }), {
+    ...errors[2]!,
+    silences: true,
+  });
+  assertEquals(chooseError(errors, { history: [], messages: [] }), errors[0]);
+});
+
+Deno.test("an error after which a node passes on no more values beats an earlier one", () => {
+  const errors = [errorAt(50), errorAt(900)];
+  const gossip = { src: "n0", dest: "n1", line: "{}", sentUs: 700_000 };
+  const activity = {
+    history: historyOf({ ...answered(800), f: "add", status: "ok" }),
+    messages: [gossip as SentMessage],
+    nodes: ["n0", "n1"],
+  };
+  assertEquals(chooseError(errors, activity), errors[1]);
+  const truncated = { ...activity, messageCount: 2 };
+  assertEquals(chooseError(errors, truncated), errors[0]);
+});
+
+Deno.test("the other errors are the first from each other line, and at most three", () => {
+  const errors = [1, 2, 2, 1, 3, 4, 5].map((line, atMs) => ({
+    ...errorAt(atMs),
+    text: `KeyError: ${atMs}`,
+    stack: [{ file: "main.py", line }],
+  }));
+  const others = listOtherErrors(errors[3]!, errors);
+  assertEquals(others.map(({ atMs }) => atMs), [1, 4, 5]);
 });

@@ -47,6 +47,7 @@ const RECOVERY_MARGIN_MS = 10;
 /** The checks that say that a node's calls are not proven. */
 const UNPROVEN_CALLS: readonly CheckName[] = [
   "unlogged-calls",
+  "repeated-calls",
   "awaited-calls",
   "unseen-calls",
 ];
@@ -236,7 +237,7 @@ export function callbacksTest(options: WorkloadOptions): TestWorkload {
     summary(history, checks) {
       const rpcs = plural(countAcknowledged(history, "fire"), "RPC");
       const calls = checks && hasProvenCalls(checks)
-        ? " the callbacks were called once for each RPC,"
+        ? " the callbacks got as many calls as there were RPCs,"
         : "";
       return `both sample cases match, the counts were right for ${rpcs},${calls} and the count after the last deadline was 0`;
     },
@@ -264,6 +265,9 @@ function explainUnprovenCalls(checks: ReadonlySet<string>): string {
   const line = `"${formatCallLine("ID")}"`;
   if (checks.has("unlogged-calls")) {
     return `the log lacks ${line} for some RPCs`;
+  }
+  if (checks.has("repeated-calls")) {
+    return `the log has each ${line} several times, which a logger may cause`;
   }
   if (checks.has("calls")) return "Gyre saw that only in some seeds or nodes";
   return `to test that, let it log ${line} to stderr, where ID is the msg_id of its RPC`;

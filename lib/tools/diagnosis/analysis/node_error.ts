@@ -8,6 +8,7 @@ import type {
   TimedError,
 } from "../../runner/log_errors.ts";
 import type { NodeCrash, NodeErrors, TestResult } from "../../runner/result.ts";
+import { precedesWithholding } from "../../runner/silencing_error.ts";
 import { findSilentNode, listProblems } from "./problems.ts";
 
 /** An exception or a panic, as a verdict quotes it. */
@@ -133,27 +134,14 @@ export function findLeadingError(result: TestResult): ThreadError | undefined {
   return findCrash(result) ?? findDeadThread(result);
 }
 
-/**
- * Whether the first problem is a missing addition, and a node has stopped talking to its
- * peers at its error: it did so before, but not after its last addition.
- */
+/** Whether the first problem is a missing addition, and a node stopped passing them on at its error. */
 function withholdsAdditionAfter(
-  { node, atMs }: ThreadError,
+  error: ThreadError,
   result: TestResult,
 ): boolean {
-  const { messages, nodes = [], history } = result;
-  const [problem] = listProblems(result);
-  if (problem?.kind !== "missing-values" && problem?.kind !== "wrong-sum") {
-    return false;
-  }
-  const lastSent = messages.findLast(({ src, dest, line }) =>
-    src === node && nodes.includes(dest) && !line.includes('"in_reply_to"')
-  );
-  const lastAddition = history.findLast((entry) =>
-    entry.node === node && entry.f === "add" && entry.status === "ok"
-  );
-  if (!lastSent || !lastAddition) return false;
-  return lastSent.sentUs / 1000 <= Math.min(atMs, lastAddition.invokedAt);
+  const kind = listProblems(result)[0]?.kind;
+  const lacksAddition = kind === "missing-values" || kind === "wrong-sum";
+  return lacksAddition && precedesWithholding(error, result);
 }
 
 /** Whether the first problem is that a node kept callbacks after its error, as it does if its reaper has died. */

@@ -51,8 +51,16 @@ export const CRASH: StackRule = {
 
 /** An error has ended a thread or a task, but not its process. */
 export const UNCAUGHT_ERROR: StackRule = {
-  // If a thread has died, the headline already says so.
-  notes: ({ result }) => findDeadThread(result) ? [] : threadErrorNotes(result),
+  notes({ result }) {
+    const { otherThreadErrors = [] } = result;
+    const others = otherThreadErrors.flatMap((threadError) =>
+      threadErrorNotes({ ...result, threadError })
+    );
+    // If a thread has died, the headline already says so.
+    return findDeadThread(result)
+      ? others
+      : [...threadErrorNotes(result), ...others];
+  },
   risks({ threadError: error }) {
     if (!error) return [];
     const fix = findKnownFix(error.text);

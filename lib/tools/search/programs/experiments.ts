@@ -4,7 +4,7 @@
  * that selects other random latencies.
  */
 import {
-  findSuspectThread,
+  findDeadThread,
   hasStack,
 } from "../../diagnosis/analysis/node_error.ts";
 import type {
@@ -110,7 +110,7 @@ export class Experiments {
     { width, maxMs }: Budget = VIRTUAL_TIME_BUDGET,
   ) {
     this.width = width;
-    const hasErrorLine = hasStack(findSuspectThread(failing.result));
+    const hasErrorLine = hasStack(findDeadThread(failing.result));
     this.#maxMs = hasErrorLine ? Math.min(maxMs, DEAD_THREAD_MS) : maxMs;
     this.bin = whole.bin;
     this.#whole = whole;

@@ -129,14 +129,14 @@ Deno.test("callbacks workload: a wrong number is a hint, unless replies are aime
 Deno.test("callbacks workload: a pass claims the calls only if it has checked them", () => {
   const workload = create("callbacks");
   const claimsCalls = (...checks: string[]) => [
-    workload.summary([], new Set(checks)).includes("called once"),
+    workload.summary([], new Set(checks)).includes("as many calls"),
     !workload.listUnchecked!(new Set(checks)).major.join().includes("called"),
   ];
   assertEquals(claimsCalls("reported-number"), [false, false]);
   assertEquals(claimsCalls("calls"), [true, true]);
   // These come from another node, or another seed.
-  for (const gap of ["unlogged-calls", "awaited-calls", "unseen-calls"]) {
-    assertEquals(claimsCalls("calls", gap), [false, false]);
+  for (const gap of ["unlogged", "repeated", "awaited", "unseen"]) {
+    assertEquals(claimsCalls("calls", `${gap}-calls`), [false, false]);
   }
 });
 
