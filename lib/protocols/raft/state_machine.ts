@@ -8,8 +8,8 @@
 export interface StateMachine<Command, Query> {
   /**
    * Applies a command and returns its result. It must be deterministic: its
-   * effect and result may depend only on the command and the state. Nothing else may change
-   * the state, except `restore`.
+   * effect and result may depend only on the command and the state. Nothing else
+   * may change the state, except `restore`.
    *
    * To refuse a command, throw an {@linkcode RpcError} without changing the
    * state. The caller gets an error with the same code, text and details. Other

@@ -148,8 +148,7 @@ function judgeWatch(
     findKeptTimestamp(groups, counts, graceMs);
   if (mistake) return mistake;
   // Without any reply, a node that skips only its timeouts has logged nothing yet.
-  const mayYetLog = watched.length === 0 &&
-    rpcs.every(isLost);
+  const mayYetLog = watched.length === 0 && rpcs.every(isLost);
   if (mayYetLog || groups.some(lacksCall)) return { check: "awaited-calls" };
   const isProven = isComplete && !findAnyWrongCall(groups, node) &&
     !findLateCall(groups, node, counts, graceMs);

@@ -68,8 +68,8 @@ export interface ShrinkOptions {
  * by halves, quarters, and so on, as in delta debugging (Zeller and Hildebrandt, 2002).
  *
  * A run fails in the same way if the same check fails, and its violation has the same
- * `kind`, `mistake`, `proof` and `type`. If several checks fail, only the most important violation is compared: the
- * first of the workload's checks, or else the first of all.
+ * `kind`, `mistake`, `proof` and `type`. If several checks fail, only the most important
+ * violation is compared: the first of the workload's checks, or else the first of all.
  *
  * @param options The options of a failing simulation. `onTrace` and `onLog` are dropped.
  * @param limits The limits and callbacks of the search.

@@ -225,7 +225,10 @@ Deno.test("the log after an endless loop is read as stacks, and has no warnings"
   program.onLoop();
   program.onLog("warn: b");
   assertEquals(processes.threads.looping, "n0");
-  assertEquals(processes.warnings([])["n0"]?.text, "warn: a");
+  assertEquals(
+    processes.warnings({ history: [], messages: [] })["n0"]?.text,
+    "warn: a",
+  );
 });
 
 Deno.test("a runtime's report of a deadlock is no crash", async () => {
