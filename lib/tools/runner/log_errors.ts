@@ -65,6 +65,8 @@ export interface TimedError extends LoggedError {
   atMs: number;
   /** Whether the node answered its clients until this error, and then left one without a reply. */
   silences?: true;
+  /** Whether the node talked to its peers until this error, but not after its last addition. */
+  withholds?: true;
 }
 
 /** An uncaught error that has ended a thread or a task, but not its process. */

@@ -21,7 +21,7 @@ const MAX_OTHER_ERRORS = 3;
 
 /**
  * Returns the error that silenced its node, with the flag `silences`. Without one, returns
- * the error after which a node withheld an addition, or else the first error.
+ * the error after which a node withheld an addition, with `withholds`, or else the first error.
  *
  * @param errors The errors in the order of their times.
  */
@@ -29,11 +29,14 @@ export function chooseError<Error extends TimedError>(
   errors: readonly Error[],
   activity: Activity,
 ): Error | undefined {
+  const marked = (error: Error): Error =>
+    precedesWithholding(error, activity)
+      ? { ...error, withholds: true }
+      : error;
   const { history } = activity;
   const silencing = errors.find((error) => precedesSilence(error, history));
-  if (silencing) return { ...silencing, silences: true };
-  return errors.find((error) => precedesWithholding(error, activity)) ??
-    errors[0];
+  if (silencing) return { ...marked(silencing), silences: true };
+  return errors.map(marked).find(({ withholds }) => withholds) ?? errors[0];
 }
 
 /** Returns the first error from each other line of code, because the chosen one may be harmless. */
@@ -55,7 +58,7 @@ function originOf({ stack: [place] = [], text }: TimedError): string {
  * Whether a node has stopped talking to its peers at an error: it did so before, but not
  * after its last addition.
  */
-export function precedesWithholding(
+function precedesWithholding(
   { node, atMs }: TimedError,
   { history, messages, messageCount = 0, nodes = [] }: Activity,
 ): boolean {

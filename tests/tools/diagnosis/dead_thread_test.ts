@@ -8,6 +8,7 @@ import type {
   TimedError,
 } from "../../../lib/tools/runner/log_errors.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import { chooseError } from "../../../lib/tools/runner/silencing_error.ts";
 import { historyOf, messageOf, SILENT } from "../../support/runner/records.ts";
 import { examined } from "../../support/diagnosis/diagnosed.ts";
 import {
@@ -139,9 +140,7 @@ Deno.test("dead thread: it leads a missing addition if its node then stopped tal
       ...messageOf("n1", "n0"),
       sentUs: 9e6,
     }];
-    return findDeadThread(resultOf(undefined, {
-      isShort: true,
-      threadError: KEY_ERROR,
+    const activity = {
       nodes: ["n0", "n1"],
       messages: [...sent, ...others],
       history: historyOf({ f: "add", node: "n0", invokedAt: addedMs }, {
@@ -149,6 +148,11 @@ Deno.test("dead thread: it leads a missing addition if its node then stopped tal
         node: "n0",
         invokedAt: 9000,
       }),
+    };
+    return findDeadThread(resultOf(undefined, {
+      ...activity,
+      isShort: true,
+      threadError: chooseError([KEY_ERROR], activity),
       findings: [finding({ kind })],
     })) !== undefined;
   };

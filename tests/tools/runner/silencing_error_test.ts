@@ -58,7 +58,10 @@ Deno.test("an error after which a node passes on no more values beats an earlier
     messages: [gossip as SentMessage],
     nodes: ["n0", "n1"],
   };
-  assertEquals(chooseError(errors, activity), errors[1]);
+  assertEquals(chooseError(errors, activity), {
+    ...errors[1]!,
+    withholds: true,
+  });
   const truncated = { ...activity, messageCount: 2 };
   assertEquals(chooseError(errors, truncated), errors[0]);
 });

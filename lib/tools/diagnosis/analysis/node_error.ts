@@ -8,7 +8,6 @@ import type {
   TimedError,
 } from "../../runner/log_errors.ts";
 import type { NodeCrash, NodeErrors, TestResult } from "../../runner/result.ts";
-import { precedesWithholding } from "../../runner/silencing_error.ts";
 import { findSilentNode, listProblems } from "./problems.ts";
 
 /** An exception or a panic, as a verdict quotes it. */
@@ -141,7 +140,7 @@ function withholdsAdditionAfter(
 ): boolean {
   const kind = listProblems(result)[0]?.kind;
   const lacksAddition = kind === "missing-values" || kind === "wrong-sum";
-  return lacksAddition && precedesWithholding(error, result);
+  return lacksAddition && error.withholds === true;
 }
 
 /** Whether the first problem is that a node kept callbacks after its error, as it does if its reaper has died. */

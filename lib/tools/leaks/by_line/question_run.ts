@@ -214,7 +214,7 @@ export class QuestionRun {
         return doubling;
       case "steady":
         return this.#hasGrownEnough() ? this.#planWait(round) : doubling;
-      case "waiting":
+      case "in-wait":
         return splitAtWait(this.samples).wait.length < SAMPLES_PER_WAIT
           ? this.#planWait(round)
           : this.#planRepeat();

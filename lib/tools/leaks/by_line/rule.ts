@@ -53,7 +53,7 @@ export type Judgement =
      */
     | { state: "steady" }
     /** The wait has begun. The rounds that made the sites grow must follow it. */
-    | { state: "waiting" }
+    | { state: "in-wait" }
     /**
      * The sites leak. `follows` says what drives the growth, if the wait
      * revealed that.
@@ -88,7 +88,7 @@ export function judge(samples: readonly LineSample[]): Judgement {
   if (!latest) return { state: "open", sites: [] };
   const [, previous, last] = latest;
   if (last.isQuiet) {
-    return { state: "waiting", sites: judge(samples.slice(0, -1)).sites };
+    return { state: "in-wait", sites: judge(samples.slice(0, -1)).sites };
   }
   const trend: Trend = {
     samples,

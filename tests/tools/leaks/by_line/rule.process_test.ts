@@ -48,15 +48,15 @@ function stateOf(shape: Shape, left = 1): string {
   // `busy` counts the rounds with requests, and `kept` those whose memory is still there.
   for (let [busy, kept, rounds] = [0, 0, 0]; rounds < 1e6;) {
     const { state } = judge(samples);
-    if (!["open", "level", "steady", "waiting"].includes(state)) return state;
+    if (!["open", "level", "steady", "in-wait"].includes(state)) return state;
     const isQuiet = state === "steady" && rounds > 64;
-    const count = state === "waiting"
+    const count = state === "in-wait"
       ? busy
       : Math.ceil(state === "level" ? rounds / 4 : rounds || 1);
     rounds += count;
     if (!isQuiet) busy += count;
     // A backlog returns to its peak after a wait.
-    if (!isQuiet && (state !== "waiting" || left === 1)) kept += count;
+    if (!isQuiet && (state !== "in-wait" || left === 1)) kept += count;
     const [sites, control] = shape(kept);
     samples.push({
       ...{ ...noCounts(), ms: 0, bytes: 0, threads: 0, files: 0, writes: 0 },

@@ -312,5 +312,19 @@ Deno.test("experiments end sooner if a dead thread's error already names a line"
     endsThread: true,
   };
   assertEquals(await runsOutOfTime({}), false);
-  assertEquals(await runsOutOfTime({ isShort: true, threadError }), true);
+  // An error that isn't tied to the failure may be harmless.
+  assertEquals(await runsOutOfTime({ isShort: true, threadError }), false);
+  assertEquals(
+    await runsOutOfTime({
+      isShort: true,
+      threadError: { ...threadError, withholds: true },
+      findings: [{
+        check: "set",
+        outcome: "fail",
+        kind: "missing-values",
+        text: "",
+      }],
+    }),
+    true,
+  );
 });
