@@ -77,7 +77,7 @@ export function groupWatchedCalls(
       return rpc ? { ...rpc, atMs, oldestId } : [];
     });
     if (!isNonEmpty(watched)) return [];
-    const calls = allCalls.get(callback) ?? [];
+    const calls: Call[] = allCalls.get(callback) ?? [];
     // A node may have refused a request after it had registered the callback.
     const isExclusive = watched.length === registered.length &&
       calls.every((call) => call.isExclusive);

@@ -2,16 +2,13 @@
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { Node, systemClock } from "../../../lib/mod.ts";
 import { serve } from "../../../lib/core/stdio/mod.ts";
-import { stderrLog } from "../../../lib/core/stdio/log.ts";
 
 const DAY_MS = 86_400_000;
 const realNow = performance.now.bind(performance);
 /** The node's time while it sends a batch of RPCs, so that their timeouts start together. */
 let batchAt: number | undefined;
 
-const { log, flush } = stderrLog("info", () => `gyre ${node.nodeId || "-"}`);
 const node = new Node({
-  log,
   clock: { ...systemClock, now: () => batchAt ?? realNow() },
   firstMsgId: 0,
   inputGraceMs: DAY_MS,
@@ -69,6 +66,4 @@ function resumeInboxClock(): void {
 }
 
 void Promise.reject("forgotten at the start");
-const code = await serve(node, { lines: new TextLineStream(), log });
-await flush();
-Deno.exit(code);
+Deno.exit(await serve(node, { lines: new TextLineStream() }));

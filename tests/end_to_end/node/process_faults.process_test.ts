@@ -246,7 +246,7 @@ test("an unhandled rejection is logged and counted, and the node continues", asy
   assertEquals(code, 0);
   // `init` and the rejection at the start have no fixed order.
   const errors = linesOf(stderr).flatMap((line) =>
-    line.split(/^gyre (?:-|n1) error: /).slice(1)
+    line.split(/^(?:node|n1) error: /).slice(1)
   );
   const place = /\(.*\/faulty_node\.m?[jt]s:\d+:\d+\)$/;
   assertEquals(errors.map((text) => text.replace(place, "(its place)")), [
