@@ -48,13 +48,18 @@ export async function serveNode(
   options: Omit<ServeOptions, "input" | "lines">,
   connect: Connect,
 ): Promise<number> {
-  const listen = () => onUnhandledRejection((reason) => node.unhandled(reason));
+  const loading = currentProcess();
+  // The node may have no log until the runtime has loaded.
+  const listen = () =>
+    onUnhandledRejection((reason) =>
+      loading.then(() => node.unhandled(reason))
+    );
   // Start listening before the first `await`, because the node's setup may have
   // left a rejected promise. An explicit `output` has to wait: it can be
   // compared with stdout only after the runtime has loaded.
   let stopListening = options.output === undefined ? listen() : undefined;
   try {
-    const process = await currentProcess();
+    const process = await loading;
     if (options.output === process.stdout) stopListening ??= listen();
     return await serveInProcess(process, node, options, connect);
   } finally {
