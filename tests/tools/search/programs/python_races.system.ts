@@ -111,11 +111,11 @@ for (const name of byForm(["sum_across_builtin.py"], RACY)) {
       const { threadSwitch, diagnosis } = JSON.parse(
         project.read("store/latest/results.json"),
       );
-      // The dead thread's error names the line, so this needs no experiments either.
+      // The dead thread's error names the line. It leads only if the run ties it to the failure.
       if (diagnosis.nodeError) {
         match(
           stdout,
-          /^Seed .* fails: a thread of n\d died of RuntimeError: .* changed size/m,
+          /^(Seed .* fails|Seen): a thread .*RuntimeError: .* changed size/m,
         );
         assertStringIncludes(stdout, `${name}:${lines[0]})`);
         return match(stdout, /^Fix: .* a copy.* lock /m);
