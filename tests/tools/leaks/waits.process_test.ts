@@ -133,6 +133,16 @@ test("waits: threads that timeouts leave behind are found before they exhaust th
   match(await textOf(program, 3), /^Leak: .* threads? behind/);
 });
 
+test("waits: those threads are also found if the timeout outlasts the rounds after the wait", async () => {
+  const program = programOf({
+    ...PLAIN,
+    leak: "thread",
+    spreads: "once",
+    deadlineMs: 60_000,
+  });
+  match(await textOf(program, 3), /^Leak: .* threads? behind/);
+});
+
 test("waits: a timer's leak is found in a table that grows in jumps", async () => {
   for (const intervalMs of [500, 700, 900]) {
     const program = answering(({ heap, every }) => {

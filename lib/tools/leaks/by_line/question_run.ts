@@ -29,6 +29,7 @@ import {
   gainOf,
   isInLeakyLibrary,
   lastThree,
+  lastTwo,
   levelOf,
   type LineSample,
   splitAtWait,
@@ -54,6 +55,8 @@ interface Step {
   quiet: number;
   /** The rounds with the question's requests. */
   busy: number;
+  /** The rounds of a wait that follows them. */
+  quietAfter?: number;
 }
 
 /** The clusters, samples and answer of one question. */
@@ -152,6 +155,7 @@ export class QuestionRun {
       const roundsOfEach = usualOfEach.map((round) => [
         ...waitOf(step.quiet, quiet),
         ...repeated(step.busy, round),
+        ...waitOf(step.quietAfter ?? 0, quiet),
       ]);
       const measured = await measureAll(clusters, roundsOfEach);
       if ("verdict" in measured) return measured;
@@ -165,14 +169,14 @@ export class QuestionRun {
   }
 
   #addSample(
-    { quiet, busy }: Step,
+    { quiet, busy, quietAfter = 0 }: Step,
     [own, ...controls]: NonEmpty<Measurement>,
   ): void {
     const { nodeIds, spent, onSample } = this.#options;
     const sample: LineSample = {
       question: this.question,
       nodes: nodeIds.length,
-      rounds: this.#roundsSoFar + quiet + busy,
+      rounds: this.#roundsSoFar + quiet + busy + quietAfter,
       isQuiet: busy === 0,
       ...own,
       live: this.#mergeByLargest([own]),
@@ -256,20 +260,25 @@ export class QuestionRun {
   #planRepeat(): Step | undefined {
     const { before, wait } = splitAtWait(this.samples);
     const busy = before.at(-1);
-    const quiet = wait.at(-1);
-    if (!busy || !quiet) return undefined;
+    const [earlierQuiet, quiet] = lastTwo(wait) ?? [];
+    if (!busy || !earlierQuiet || !quiet) return undefined;
     const earlierWait = before.findLast(({ isQuiet }) => isQuiet);
     const rounds = busy.rounds - (earlierWait?.rounds ?? 0);
-    // A table that has grown during the wait jumps again only after as long a wait.
+    const waitRounds = quiet.rounds - busy.rounds;
     const grown = this.judgement.sites.filter((id) =>
       gainOf([id], busy, quiet) > THRESHOLDS.little * levelOf(id, busy)
     );
+    // A table that has grown during the wait jumps again only after as long a wait.
     const needsWait = grown.length > 0 &&
       grown.every((id) => isTable(id, busy));
-    return {
-      quiet: needsWait ? quiet.rounds - busy.rounds : 0,
-      busy: wouldBeTooLarge(quiet, 2) ? shortened(rounds) : rounds,
-    };
+    const step = { quiet: needsWait ? waitRounds : 0, busy: rounds };
+    if (!wouldBeTooLarge(quiet, 2)) return step;
+    // Memory that timeouts leave behind comes late, and fewer rounds may end before it.
+    const comesLate = grown.some((id) =>
+      gainOf([id], earlierQuiet, quiet) <= 0
+    );
+    const quietAfter = comesLate ? waitRounds : 0;
+    return { ...step, busy: shortened(rounds), quietAfter };
   }
 
   /**
