@@ -45,6 +45,12 @@ Deno.test("an option that demands more, or that the challenge doesn't use, doesn
   for (const line of lines) assertEquals(weakenedIn(line), undefined, line);
 });
 
+Deno.test("more nodes don't make up for fewer clients at each", () => {
+  assertEquals(weakenedIn("3c --node-count 10 --concurrency 5"), [
+    "concurrency",
+  ]);
+});
+
 Deno.test("no challenge is weakened by its own options", () => {
   for (const [id, { options }] of CHALLENGES) {
     assertEquals(weakenedIn(`${id} ${options}`), undefined, id);

@@ -375,6 +375,16 @@ Deno.test("logged calls: a line may come late, but not early or twice", () => {
   assertEquals(verdictWith(TWICE), "called-twice");
 });
 
+Deno.test("logged calls: a line doesn't excuse a mistake that Gyre has watched", () => {
+  const line = {
+    kind: "logged-call",
+    node: "n0",
+    msgId: 100,
+    atMs: 2400,
+  } as const;
+  assertEquals(mistake(TWICE, { events: [line] }), "called-twice");
+});
+
 Deno.test("logged calls: a log that repeats every line proves nothing", () => {
   const answered: Sent = { replyMs: 5, calls: [[5], [5]] };
   const expired: Sent = { calls: [[2400], [2400]] };

@@ -114,11 +114,11 @@ test("by size: files whose timeout counts ticks don't leak, although they outlas
     const openedInTick = [0];
     every(1000, () => {
       openedInTick.unshift(0);
-      usage.files -= openedInTick.splice(20)[0] ?? 0;
+      usage.files -= openedInTick.splice(16)[0] ?? 0;
     });
     return () => {
-      usage.files++;
-      openedInTick[0]!++;
+      usage.files += 2;
+      openedInTick[0]! += 2;
     };
   });
   match(await runBySize(program), /^no-leak /);
