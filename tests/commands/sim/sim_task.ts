@@ -9,14 +9,15 @@ export const script = new URL(
 );
 
 export const directory = temporaryFolder();
+const emptyDirectory = temporaryFolder();
 
 export const sim = (...args: string[]) =>
   runScriptIn(directory, script, ...args);
 
-/** Runs the task in a process. */
+/** Runs the task in a process. Its folder has none of the tests' modules, which could pass for programs. */
 export const simProcess = (...args: string[]) =>
   outcome([Deno.execPath(), "run", "-A", script.href, ...args], {
-    cwd: directory,
+    cwd: emptyDirectory,
   });
 
 export const lib = new URL("../../../lib/", import.meta.url).href;
