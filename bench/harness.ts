@@ -1,6 +1,6 @@
 // deno-lint-ignore-file no-import-prefix -- not in deno.json, so that only the benchmarks download them
 /** The shape of a benchmark, and its rounds. */
-import { max, median, sum } from "npm:simple-statistics@7.12.1";
+import { max, median, sum } from "npm:simple-statistics@8.0.1";
 
 const NEWLINE = 10;
 

@@ -1,6 +1,6 @@
 // deno-lint-ignore-file no-import-prefix -- not in deno.json, so that only the benchmarks download it
 /** Benchmarks of echo requests. */
-import { quantile } from "npm:simple-statistics@7.12.1";
+import { quantile } from "npm:simple-statistics@8.0.1";
 import { processCpuMs } from "./cpu.ts";
 import type { Sample } from "./harness.ts";
 import { echo, echoBytes } from "./requests.ts";

@@ -1,6 +1,6 @@
 // deno-lint-ignore-file no-import-prefix -- not in deno.json, so that only the benchmarks download it
 /** Benchmarks of timeouts: how late they are, and whether replies in time are missed. */
-import { quantile } from "npm:simple-statistics@7.12.1";
+import { quantile } from "npm:simple-statistics@8.0.1";
 import { IN_ALL, MS_AT_MOST, type Sample } from "./harness.ts";
 import { load } from "./load.ts";
 import { nodes, run } from "./nodes.ts";

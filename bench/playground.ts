@@ -1,6 +1,6 @@
 /** Measures frames and jumps in time of the page, in Chromium. */
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only who needs a browser downloads it
-import type { Browser, Page } from "npm:playwright-core@1.64.1";
+import type { Browser, Page } from "npm:playwright-core@1.66.1";
 import { encodeLink, type LinkedRun } from "../lib/testing/sim/link.ts";
 import { createRun } from "../playground/runs.ts";
 import { build } from "../scripts/playground/build.ts";

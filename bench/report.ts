@@ -2,7 +2,7 @@
 /** Formats results as Markdown. */
 import { cpus } from "node:os";
 import { markdownTable } from "npm:markdown-table@3.1.0";
-import { mean, sampleStandardDeviation } from "npm:simple-statistics@7.12.1";
+import { mean, sampleStandardDeviation } from "npm:simple-statistics@8.0.1";
 import { type Benchmark, type Figure, overRounds } from "./harness.ts";
 
 /** With fewer rounds, two standard errors would promise too much. */

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { basename, dirname, join } from "node:path";
 import { zipSync } from "../lib/tools/languages/jvm/zip.ts";
-import { create } from "./npm/tar.ts";
+import { createSync } from "./npm/tar.ts";
 
 /**
  * Copies the licence beside a binary, and packs both into a `.zip` or `.tar.gz` file.
@@ -23,7 +23,7 @@ export function archive(binary: string, file: string): string {
     Deno.writeFileSync(file, zipSync(Object.fromEntries(entries)));
   } else {
     Deno.chmodSync(binary, 0o755);
-    create({ file, cwd, gzip: true, portable: true, sync: true }, names);
+    createSync({ file, cwd, gzip: true, portable: true }, names);
   }
   const sum = createHash("sha256").update(Deno.readFileSync(file));
   return `${sum.digest("hex")}  ${basename(file)}\n`;

@@ -9,7 +9,7 @@ import { readPackage } from "../lib/commands/new/package.ts";
 import { writeFiles } from "../lib/tools/process/files.ts";
 import { nonEmpty } from "../lib/util/command_line.ts";
 import { buildAsset } from "./assets.ts";
-import { create } from "./npm/tar.ts";
+import { createSync } from "./npm/tar.ts";
 import { readTask } from "./options.ts";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
@@ -32,7 +32,7 @@ try {
   await buildAsset("package.json.gz"); // and with it `dist/npm/`
   writeFiles(join(stage, "package"), readPackage(root, config.version));
   Deno.mkdirSync(dirname(output), { recursive: true });
-  create({ file: output, cwd: stage, gzip: true, portable: true, sync: true }, [
+  createSync({ file: output, cwd: stage, gzip: true, portable: true }, [
     "package",
   ]);
   console.log(`npm: ${output}`);

@@ -2,9 +2,9 @@
 import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only this task downloads it
-import { Marked } from "npm:marked@18.2.1";
+import { Marked } from "npm:marked@18.4.6";
 // deno-lint-ignore no-import-prefix
-import { gfmHeadingId } from "npm:marked-gfm-heading-id@4.1.4";
+import { gfmHeadingId } from "npm:marked-gfm-heading-id@4.1.5";
 import { coloured } from "../lib/tools/report/pages/formatter.ts";
 import { LOGO, page } from "../lib/tools/report/pages/page.ts";
 import { nonEmpty } from "../lib/util/command_line.ts";

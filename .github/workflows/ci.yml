@@ -15,7 +15,7 @@ permissions:
 env:
   FORM: ${{ inputs.full && '--all' || '--short' }}
   # A new Go can change what a seed does, so only the weekly run takes the latest.
-  GO_VERSION: ${{ github.event_name == 'schedule' && 'stable' || '1.26.8' }}
+  GO_VERSION: ${{ github.event_name == 'schedule' && 'stable' || '1.27.5' }}
 defaults:
   run:
     shell: bash
@@ -27,7 +27,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - uses: actions/setup-go@v6
         with:
           go-version: ${{ env.GO_VERSION }}
@@ -40,11 +40,12 @@ jobs:
             3.9
             3.10
             3.11
+            3.12
             3.13
             3.14
-            3.12
+            3.15
       # Each release of Clippy has new rules.
-      - run: rustup default 1.95.0
+      - run: rustup default 1.100.1
       - run: CHROMIUM=$(command -v google-chrome) .ci/run "$FORM"
   portable:
     strategy:
@@ -57,7 +58,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - uses: actions/setup-go@v6
         with:
           go-version: ${{ env.GO_VERSION }}

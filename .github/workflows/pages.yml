@@ -24,7 +24,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - name: Site
         run: npx -y deno@2.9.6 task site
       - uses: actions/configure-pages@v6

@@ -23,7 +23,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - name: The tag is the version in deno.json
         if: github.ref_type == 'tag'
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./deno.json").version')"
@@ -61,7 +61,7 @@ jobs:
             scripts
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.8 # as in ci.yml
+          go-version: 1.27.5 # as in ci.yml
           cache: false
       - uses: actions/download-artifact@v7
         with:

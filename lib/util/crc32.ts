@@ -1,6 +1,5 @@
 /**
- * The CRC-32 of zlib. `node:zlib` has it too, but a `Replica` also runs in browsers,
- * and in versions of Node.js 20 that lack the function.
+ * The CRC-32 of zlib. `node:zlib` has it too, but a `Replica` also runs in browsers.
  */
 
 const POLYNOMIAL = 0xedb88320;

@@ -8,7 +8,7 @@ import manifest from "../../package.json" with { type: "json" };
 import { runBundler } from "../bundler.ts";
 import { ENTRIES } from "../entries.ts";
 import { BUNDLED } from "../packages.ts";
-import { extract } from "./tar.ts";
+import { extractSync } from "./tar.ts";
 
 const NATS = "@nats-io/transport-node";
 const KOFFI = { name: "@koromix/koffi-win32-x64", version: "3.3.6" };
@@ -55,7 +55,7 @@ function writeSources(dir: string): void {
   Deno.writeTextFileSync(
     join(dir, "gyre.ts"),
     command.replaceAll('"../../lib/', '"./lib/')
-      // Node.js 20 warns about JSON modules.
+      // The compiled package has no deno.json.
       .replace(
         /^import config .*$/m,
         `const config = { version: "${config.version}" };`,
@@ -160,7 +160,7 @@ export async function compilePackage(assets: readonly string[]): Promise<void> {
     writeSources(stage);
     const args = ["pack", "--allow-dirty", "--output", "packed.tgz"];
     const diagnostics = await runTool(Deno.execPath(), args, stage);
-    extract({ file: join(stage, "packed.tgz"), cwd: stage, sync: true });
+    extractSync({ file: join(stage, "packed.tgz"), cwd: stage });
     const compiled = join(stage, "package");
     // If one export lacks a type, Deno leaves out all declarations and still succeeds.
     if (!existsSync(join(compiled, "mod.d.ts"))) {

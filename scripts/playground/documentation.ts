@@ -1,6 +1,6 @@
 /** Turns the documentation of the API into a part of the playground. */
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only the page's build downloads it
-import { Marked } from "npm:marked@18.2.1";
+import { Marked } from "npm:marked@18.4.6";
 
 const root = new URL("../../", import.meta.url);
 

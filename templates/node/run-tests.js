@@ -26,13 +26,12 @@ function findTests(folder) {
 }
 
 /**
- * Node.js 21 and later read a path as a glob, and would silently skip `[a].test.js`.
+ * Node.js reads a path as a glob, and would silently skip `[a].test.js`.
  *
  * @param {string} path
  */
 function toArgument(path) {
-  const readsGlobs = parseInt(process.versions.node) >= 21;
-  return readsGlobs ? path.replace(/[[{(]/g, "?") : path;
+  return path.replace(/[[{(]/g, "?");
 }
 
 const files = findTests(".").map(toArgument);

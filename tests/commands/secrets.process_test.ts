@@ -78,7 +78,7 @@ posixTest(
   "a value of --env is only in a private env.json, which a replay uses and no response shows",
   () =>
     fc.assert(
-      fc.asyncProperty(VALUES, VALUES, VALUES, async (A, B, overridden) => {
+      fc.property(VALUES, VALUES, VALUES, async (A, B, overridden) => {
         const flags = [
           "--env",
           `A=${overridden}`,

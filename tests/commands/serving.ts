@@ -1,6 +1,5 @@
 /** Runs a command that serves pages, on a free port of this machine. */
 import { Server } from "node:http";
-import { deferred } from "../../lib/util/deferred.ts";
 import { replaced } from "../support/replaced.ts";
 import { captureConsole } from "./helpers.ts";
 
@@ -11,7 +10,7 @@ export async function whileServing(
 ) {
   using printed = captureConsole();
   const { listen } = Server.prototype;
-  const listening = deferred<Server>();
+  const listening = Promise.withResolvers<Server>();
   using _ = replaced<object>(Server.prototype, {
     listen(this: Server, ...args: []) {
       this.once("listening", () => listening.resolve(this));

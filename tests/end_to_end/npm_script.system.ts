@@ -50,20 +50,18 @@ function withText(paths: string[], text: string): Record<string, string> {
   return Object.fromEntries(paths.map((path) => [path, text]));
 }
 
-for (const version of ["node@20", "node@24"]) {
-  Deno.test(`npm test runs the user's tests and no others, in ${version}`, async () => {
-    const node = await npmProgram(version);
-    const others = withText(OTHER_FILES, "throw new Error();");
-    const tests = withText(TESTS, "");
-    const failing = { "new.test.js": "throw new Error();" };
-    const [passed, failed, empty] = await Promise.all([
-      npmTest(node, { ...others, ...tests }, "--test-reporter=junit"),
-      npmTest(node, { ...failing, "node.test.js": "" }),
-      npmTest(node, others),
-    ]);
-    assertStringIncludes(passed.stdout, `<!-- pass ${TESTS.length} -->`);
-    assertStringIncludes(failed.stdout, "fail 1");
-    assertStringIncludes(empty.stderr, "No tests found");
-    assertEquals([passed.code, failed.code, empty.code], [0, 1, 1]);
-  });
-}
+Deno.test("npm test runs the user's tests and no others", async () => {
+  const node = await npmProgram("node@26");
+  const others = withText(OTHER_FILES, "throw new Error();");
+  const tests = withText(TESTS, "");
+  const failing = { "new.test.js": "throw new Error();" };
+  const [passed, failed, empty] = await Promise.all([
+    npmTest(node, { ...others, ...tests }, "--test-reporter=junit"),
+    npmTest(node, { ...failing, "node.test.js": "" }),
+    npmTest(node, others),
+  ]);
+  assertStringIncludes(passed.stdout, `<!-- pass ${TESTS.length} -->`);
+  assertStringIncludes(failed.stdout, "fail 1");
+  assertStringIncludes(empty.stderr, "No tests found");
+  assertEquals([passed.code, failed.code, empty.code], [0, 1, 1]);
+});

@@ -9,7 +9,6 @@ import type {
   ProcessOptions,
 } from "../../lib/tools/process/machine.ts";
 import { VirtualTime } from "../../lib/tools/process/virtual_time.ts";
-import { type Deferred, deferred } from "../../lib/util/deferred.ts";
 import { ScriptObserver } from "./script_observer.ts";
 
 /** The time for which a node is busy before it reads a line, in ms. */
@@ -32,11 +31,11 @@ function start(
 ): NodeProcess {
   const folder = dirname(options.file);
   const watch = options.reports ? observer.watch(options) : undefined;
-  const exit = deferred<ProcessExit>();
+  const exit = Promise.withResolvers<ProcessExit>();
   const input = new EventEmitter();
   const log: string[] = [];
   let unfinished = "";
-  let paused: Deferred<void> | undefined;
+  let paused: PromiseWithResolvers<void> | undefined;
   let isOver = false;
 
   function write(text: string): void {
@@ -117,7 +116,7 @@ function start(
     endInput: () => emit("close"),
     signal(name) {
       if (name === "SIGKILL") kill();
-      else if (name === "SIGSTOP") paused ??= deferred();
+      else if (name === "SIGSTOP") paused ??= Promise.withResolvers();
       else paused = void paused?.resolve();
     },
     stop: () => kill().finally(() => observer.report()),

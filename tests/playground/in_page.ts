@@ -1,7 +1,7 @@
 /** Tests in pages of one Chromium, each with a new page of the built playground. */
 import { pathToFileURL } from "node:url";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only this task downloads it
-import type { Browser, Page } from "npm:playwright-core@1.64.1";
+import type { Browser, Page } from "npm:playwright-core@1.66.1";
 import {
   build,
   type Playground as Built,

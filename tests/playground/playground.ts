@@ -1,7 +1,7 @@
 /** The playground as a person uses it, for tests. */
 import { assertEquals } from "@std/assert";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only who needs a browser downloads it
-import type { Browser, Locator, Page } from "npm:playwright-core@1.64.1";
+import type { Browser, Locator, Page } from "npm:playwright-core@1.66.1";
 import { isFirefox } from "../support/browser.ts";
 import { Simulation } from "../../lib/testing/sim/mod.ts";
 import {

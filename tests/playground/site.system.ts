@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only tests with a browser download it
-import type { Page } from "npm:playwright-core@1.64.1";
+import type { Page } from "npm:playwright-core@1.66.1";
 import { hasBrowser, launch } from "../support/browser.ts";
 import { root } from "../support/root.ts";
 

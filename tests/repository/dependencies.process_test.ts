@@ -328,15 +328,3 @@ test("only a few files use Deno, and only a few of the library use node:fs or no
     "protocols/raft/file_lock.ts",
   ]);
 });
-
-test("lib/ calls no method that Node.js 20 lacks", () => {
-  // Deno's types have these methods, so the type check accepts them.
-  const newer =
-    /\.(is(Subset|Superset)Of|isDisjointFrom|union|intersection|(symmetricD|d)ifference|withResolvers|fromAsync|toArray)\(|\b(Object|Map)\.groupBy\(/;
-  const files = filesLike(/(?<!embedded)\.ts$/, "lib/");
-  assert(files.length > 0);
-  assertEquals(
-    files.filter((path) => newer.test(code(new URL(path, root)))),
-    [],
-  );
-});

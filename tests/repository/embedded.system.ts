@@ -9,9 +9,8 @@ import { root } from "../support/root.ts";
 import { succeed } from "../support/succeed.ts";
 
 /** This version of mypy still knows the standard library of Python 3.8. */
-const PYTHON_TOOLS = ["ruff==0.17.5", "mypy==1.14.1"];
-/** Later versions of google-java-format don't run on Java 17. */
-const JAVA_FORMAT = "1.28.0";
+const PYTHON_TOOLS = ["ruff==0.17.9", "mypy==1.14.1"];
+const JAVA_FORMAT = "2.0.0";
 const TOOLS = fileURLToPath(new URL("dist/linters", root));
 
 const folderOf = (runtime: string) =>
@@ -75,7 +74,7 @@ Deno.test("Rust passes rustfmt and Clippy", async () => {
 Deno.test("Java passes google-java-format and javac -Xlint", async () => {
   const run = runnerIn(folderOf("jvm"));
   await run(
-    "mvn --batch-mode org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy",
+    "mvn --batch-mode org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy",
     `-Dartifact=com.google.googlejavaformat:google-java-format:${JAVA_FORMAT}:jar:all-deps`,
     `-DoutputDirectory=${TOOLS}`,
   );

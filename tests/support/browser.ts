@@ -1,6 +1,6 @@
 /** Starts a browser for tests if one is installed. */
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only tests with a browser download it
-import { type Browser, chromium, firefox } from "npm:playwright-core@1.64.1";
+import { type Browser, chromium, firefox } from "npm:playwright-core@1.66.1";
 
 /** Opens a page with half the CPU time of the whole browser. */
 const SHELL = "/usr/bin/chromium-headless-shell";

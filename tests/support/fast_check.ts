@@ -1,5 +1,5 @@
 /** fast-check, with the seed of this run's form. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { seed } from "./form.ts";
 
 fc.configureGlobal({ seed });

@@ -8,7 +8,7 @@ export const OLD_DENO = "deno@2.7.11";
 /**
  * Installs Deno, Node.js or Bun, and returns the path of its program.
  *
- * @param name The package, such as "node@20".
+ * @param name The package, such as "node@26".
  */
 export async function npmProgram(name: string): Promise<string> {
   const [program] = name.split("@") as [string];

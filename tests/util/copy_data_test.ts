@@ -9,7 +9,7 @@ Deno.test("copyData returns an equal value that doesn't follow the original", as
     withMap: true,
     withSet: true,
   });
-  await fc.assert(fc.asyncProperty(values, async (value) => {
+  await fc.assert(fc.property(values, async (value) => {
     const copy = await assertNothingShared((caller) => {
       const copy = copyData(caller.holds(structuredClone(value)));
       caller.movesOn();

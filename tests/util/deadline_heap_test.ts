@@ -28,12 +28,12 @@ Deno.test("an empty heap has no deadline", () => {
   assertEquals([size, first, firstDeadline], [0, undefined, Infinity]);
 });
 
-Deno.test("property: push and remove keep the heap sorted by deadline, then id", () => {
+Deno.test("property: push and remove keep the heap sorted by deadline, then id", async () => {
   const command = fc.oneof(
     { weight: 3, arbitrary: fc.record({ push: fc.nat(20) }) },
     { weight: 2, arbitrary: fc.record({ remove: fc.nat() }) },
   );
-  fc.assert(fc.property(
+  await fc.assert(fc.property(
     fc.array(command, { maxLength: 300, size: "max" }),
     (commands) => {
       const heap = new DeadlineHeap<Entry>();

@@ -1,5 +1,5 @@
 module gyre-bench-peer
 
-go 1.19
+go 1.27
 
 require github.com/jepsen-io/maelstrom/demo/go v0.0.0-20251128144731-cb7f07239012

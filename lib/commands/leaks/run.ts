@@ -21,7 +21,6 @@ import {
   type CheckResult,
   withStore,
 } from "../../tools/report/terminal/command_result.ts";
-import { deferred } from "../../util/deferred.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import type { RunContext, TaskResult } from "../challenges/command.ts";
 import { computer } from "../shared/computer.ts";
@@ -183,7 +182,7 @@ async function measure(
     source: source === undefined ? undefined : sourceAt(source),
     load,
   };
-  const abandoned = deferred<NoVerdict>();
+  const abandoned = Promise.withResolvers<NoVerdict>();
   const abandon = (reason: "out-of-time" | "interrupted") =>
     abandoned.resolve({ verdict: "unknown", reason });
   const timer = setTimeout(() => abandon("out-of-time"), maxMs);

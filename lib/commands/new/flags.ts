@@ -11,7 +11,7 @@ const FLAGS = {
   runtime: {
     value: RUNTIMES.join("|"),
     help:
-      "TypeScript on Deno, or type-checked JavaScript on Node.js 20 and later (default: node if you run npx gyre, otherwise deno)",
+      "TypeScript on Deno, or type-checked JavaScript on Node.js 26 and later (default: node if you run npx gyre, otherwise deno)",
     parse: oneOf(RUNTIMES),
   },
   copy: {

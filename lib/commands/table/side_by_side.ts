@@ -1,6 +1,5 @@
 /** Runs jobs at the same time, as many as the machine can take. */
 import { type Capacity, staysFree } from "../../tools/process/capacity.ts";
-import { deferred } from "../../util/deferred.ts";
 
 /** A piece of work that can share the machine with others. */
 export interface Job {
@@ -62,7 +61,7 @@ export async function sideBySide<J extends Job>(
   async function start(job: J): Promise<void> {
     let slot = 0;
     while (running.has(slot)) slot++;
-    const started = deferred<void>();
+    const started = Promise.withResolvers<void>();
     const outcome = job.run(slot, started.resolve);
     // `outcomes` keeps any error, which is rethrown once all jobs have ended.
     const ended = outcome.catch(() => {}).then(() => void running.delete(slot));

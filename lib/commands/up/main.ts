@@ -8,7 +8,6 @@ import {
 import { onInterrupt } from "../../tools/system/interrupt.ts";
 import { Host, type HostOptions } from "../../tools/up/host.ts";
 import { runCommand, UsageError } from "../../util/command_line.ts";
-import { deferred } from "../../util/deferred.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 import { quoted } from "../../util/shell.ts";
 import type { Self } from "../commands.ts";
@@ -41,7 +40,7 @@ async function up(
   checkRecovery(values, program.journals);
   // Do this before the host removes the login from the environment.
   const summary = summarize(values, only, command, describeData(program));
-  const ended = deferred<void>();
+  const ended = Promise.withResolvers<void>();
   const host = createHost({
     ...program,
     nodeIds,

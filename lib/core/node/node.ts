@@ -15,7 +15,6 @@ import { optionsOrEmpty } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
 import { type Clock, MAX_DELAY_MS } from "../../util/clock.ts";
 import { isInRange, quoteIfString } from "../../util/check_range.ts";
-import { deferred } from "../../util/deferred.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import {
   CONSOLE_MISTAKE_LOGGER,
@@ -484,7 +483,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       return this.#rpcs.start(dest, body, options ?? {}, callbackOrOptions);
     }
     // An executor function would keep the body in memory until the RPC ends.
-    const { promise, resolve, reject } = deferred<unknown>();
+    const { promise, resolve, reject } = Promise.withResolvers<unknown>();
     try {
       this.#rpcs.start(
         dest,
@@ -724,7 +723,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       );
     }
     if (this.#closing === undefined) {
-      const { promise, resolve } = deferred<void>();
+      const { promise, resolve } = Promise.withResolvers<void>();
       this.#closing = promise; // set first, because a callback may call `close` again
       resolve(this.#close(graceMs));
     }
@@ -733,7 +732,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
 
   async #close(graceMs: number): Promise<void> {
     this.#timers.stop();
-    const grace = deferred<void>();
+    const grace = Promise.withResolvers<void>();
     // The timer starts first, so that cancelling RPCs counts towards the grace period.
     const cancelTimer = graceMs === Infinity
       ? () => {}

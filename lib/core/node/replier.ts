@@ -18,7 +18,7 @@ import {
 } from "./replies.ts";
 import { ReplyLimits, type TimedRequest } from "./reply_limits.ts";
 import { RequestTimes } from "./request_times.ts";
-import { copyOf, type Sender } from "./sender.ts";
+import type { Sender } from "./sender.ts";
 
 /** The parts of a node that a {@linkcode Replier} uses. */
 interface ReplierParts {
@@ -55,7 +55,7 @@ export class Replier {
     limitMs: number = NODE_DEFAULTS.replyLimitMs,
   ) {
     this.#parts = parts;
-    this.#copyBody = ordersReplies ? withTypeFirst : copyOf;
+    this.#copyBody = ordersReplies ? withTypeFirst : (body) => ({ ...body });
     this.limits = new ReplyLimits(
       limitMs,
       (level, text) => parts.log.write(level, text),

@@ -85,7 +85,7 @@ export function checkReplyBody(body: unknown): asserts body is ReplyBody {
 
 /**
  * Whether a value is an ordinary object literal. Some built-ins have the same
- * constructor, such as `Math`, `arguments`, and iterators in Node.js 20.
+ * constructor, such as `Math` and `arguments`.
  */
 function isObjectLiteral(value: unknown): boolean {
   if (!isObject(value) || value.constructor !== Object) return false;

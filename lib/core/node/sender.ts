@@ -1,7 +1,6 @@
 /** Hands a node's messages to its transport. */
 import { type Body, dropNullIds, encode } from "../rpc/message.ts";
 import { checkLimit } from "../../util/check_range.ts";
-import { isOldEngine } from "../../util/v8_version.ts";
 import type { SendBody } from "./handler.ts";
 import { MAX_FIRST_MSG_ID, type Transport } from "./options.ts";
 
@@ -153,17 +152,9 @@ export class Sender {
  * removed.
  */
 export function withMsgId(body: SendBody, msgId: number | undefined): SendBody {
-  const copy = copyOf(body);
+  const copy = { ...body };
   // The condition avoids adding `msg_id: undefined` to a body without an id.
   if (copy["msg_id"] !== msgId) copy["msg_id"] = msgId;
   dropNullIds(copy);
   return copy;
-}
-
-/** Returns a shallow copy of a body, to which fields can be added cheaply. */
-export function copyOf<B extends object>(body: B): B {
-  // In V8 before 11.7, as in Node.js 20, adding a field to a spread copy takes 1 µs.
-  // `Object.assign` avoids that, but would treat a `__proto__` field as the prototype.
-  const usesAssign = isOldEngine && !Object.hasOwn(body, "__proto__");
-  return usesAssign ? Object.assign({}, body) : { ...body };
 }

@@ -1,7 +1,6 @@
 /** A node's periodic and delayed work. */
 import type { Clock } from "../../util/clock.ts";
 import { checkDuration } from "../../util/check_range.ts";
-import { deferred } from "../../util/deferred.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { createShutdownError } from "../../util/shut_down.ts";
 import type { NodeLog } from "./node_log.ts";
@@ -110,7 +109,7 @@ export class Timers {
     checkDuration(ms, "ms", 0);
     signal?.throwIfAborted();
     if (this.#isStopped) throw createShutdownError("sleep");
-    const { promise, resolve, reject } = deferred<void>();
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
     const cancel = after(ms, () => {
       resolve();
       // The promise tells an override of `after` that the sleeper resumes asynchronously.

@@ -4,7 +4,6 @@
  * would cost Deno 20 ms, a quarter of its startup time.
  */
 import type * as Net from "node:net";
-import { deferred } from "../../util/deferred.ts";
 import type { EventLoop } from "./event_loop.ts";
 import type { Input } from "./inbox.ts";
 import type { Output } from "./outbox.ts";
@@ -165,7 +164,7 @@ export function onSignals(): { received: Promise<string>; stop: () => void } {
   const names: Deno.Signal[] = Deno.build.os === "windows"
     ? ["SIGINT"]
     : ["SIGINT", "SIGTERM"];
-  const { promise, resolve } = deferred<string>();
+  const { promise, resolve } = Promise.withResolvers<string>();
   const listeners = names.map((name) => ({ name, fn: () => resolve(name) }));
   for (const { name, fn } of listeners) Deno.addSignalListener(name, fn);
   return {

@@ -3,7 +3,6 @@
  * it is empty, so this module watches the reads instead: if a read stays
  * pending, or has just returned less than it asked for, the pipe is empty.
  */
-import { deferred } from "../../util/deferred.ts";
 import { type EventLoop, nextTurn, sleep } from "./event_loop.ts";
 import { READ_BYTES } from "./input_decoder.ts";
 
@@ -93,7 +92,7 @@ export class EmptyPipeDetector {
    * @param lateMs The time by which the caller's timer fired late.
    */
   whenEmpty(lateMs: number): Promise<void> {
-    const { promise, resolve } = deferred<void>();
+    const { promise, resolve } = Promise.withResolvers<void>();
     this.#waiter = {
       earlierReadCount: this.#startedReadCount,
       wasExtended: false,

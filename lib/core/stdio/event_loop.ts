@@ -1,5 +1,4 @@
 import type { Clock } from "../../util/clock.ts";
-import { deferred } from "../../util/deferred.ts";
 
 /**
  * The scheduling functions for reading input and writing output. The simulator
@@ -37,7 +36,7 @@ export async function waitAtMost(
   work: Promise<void>,
   ms: number,
 ): Promise<void> {
-  const { promise, resolve } = deferred<void>();
+  const { promise, resolve } = Promise.withResolvers<void>();
   const cancel = loop.setTimer(resolve, ms);
   await Promise.race([work, promise]);
   cancel();

@@ -3,7 +3,6 @@ import * as fs from "node:fs";
 import * as net from "node:net";
 import process from "node:process";
 import * as tty from "node:tty";
-import { deferred } from "../../util/deferred.ts";
 import type { EventLoop } from "./event_loop.ts";
 import type { Input } from "./inbox.ts";
 import type { Output } from "./outbox.ts";
@@ -83,7 +82,9 @@ function openInputSocket(
 function fileInput(fd: number): Input {
   return {
     read(buffer) {
-      const { promise, resolve, reject } = deferred<number | null>();
+      const { promise, resolve, reject } = Promise.withResolvers<
+        number | null
+      >();
       fs.read(fd, buffer, 0, buffer.length, null, (error, count) => {
         if (error) reject(error);
         else resolve(count === 0 ? null : count); // `null` ends the input
@@ -96,7 +97,7 @@ function fileInput(fd: number): Input {
 /** Writes to a file descriptor on a background thread. */
 function fileOutput(fd: number): Output {
   return retryWhileFull((bytes) => {
-    const { promise, resolve, reject } = deferred<number>();
+    const { promise, resolve, reject } = Promise.withResolvers<number>();
     fs.write(fd, bytes, (error, count) => {
       if (error) reject(error);
       else resolve(count);
@@ -121,7 +122,7 @@ export const collectGarbage: (() => void) | undefined = Bun
  */
 export function onSignals(): { received: Promise<string>; stop: () => void } {
   const names = ["SIGINT", "SIGTERM"] as const;
-  const { promise, resolve } = deferred<string>();
+  const { promise, resolve } = Promise.withResolvers<string>();
   for (const name of names) process.on(name, resolve);
   return {
     received: promise,

@@ -1,5 +1,4 @@
 /** Buffered output with batching, back pressure and expiry of lines. */
-import { deferred } from "../../util/deferred.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import type { EventLoop } from "./event_loop.ts";
 import { LineBatch } from "./line_batch.ts";
@@ -56,7 +55,7 @@ export class Outbox {
   #writeCount = 0;
   #droppedLineCount = 0;
   #failure: Error | undefined;
-  readonly #whenFailed = deferred<Error>();
+  readonly #whenFailed = Promise.withResolvers<Error>();
 
   /**
    * @param maxBytes The limit for unwritten bytes, approximately.

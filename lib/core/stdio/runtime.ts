@@ -1,6 +1,5 @@
 /** The common interface and functions of all runtimes. */
 import { systemClock } from "../../util/clock.ts";
-import { isOldEngine } from "../../util/v8_version.ts";
 import { type EventLoop, sleep } from "./event_loop.ts";
 import type { Output } from "./outbox.ts";
 import type { PipeRuntime } from "./pipe_parts.ts";
@@ -78,9 +77,7 @@ type Gc = (options?: Record<"type" | "execution" | "flavor", string>) => void;
  */
 export async function collectGarbage(): Promise<void> {
   const gc = (globalThis as { gc?: Gc }).gc ?? await exposeGc();
-  // Given options, old versions of V8 collect only the young generation.
-  if (isOldEngine) gc?.();
-  else gc?.({ type: "major", execution: "sync", flavor: "last-resort" });
+  gc?.({ type: "major", execution: "sync", flavor: "last-resort" });
 }
 
 /** Returns V8's `gc` function in a process started without `--expose-gc`. */

@@ -6,7 +6,6 @@
  */
 import { hostname } from "node:os";
 import process from "node:process";
-import { deferred } from "../../util/deferred.ts";
 import { ConflictState } from "./conflict_state.ts";
 import { collides, isOlder } from "./conflicts.ts";
 import type { Connection } from "./connection.ts";
@@ -61,7 +60,7 @@ export class Admission {
   readonly #startedAt = Date.now();
   readonly #restartedIds = new Set<string>();
   /** Resolves at the first objection, or when the objection window closes. */
-  readonly #startDecided = deferred<void>();
+  readonly #startDecided = Promise.withResolvers<void>();
   #phase: Phase = { name: "starting" };
   readonly #roster = new Roster();
   /** The local nodes that have not been evicted, by id. */

@@ -24,7 +24,7 @@ export async function importNatsLibrary(): Promise<NatsLibrary> {
     loadModule("@nats-io/transport-node", import("@nats-io/transport-node")),
     loadModule(
       "@nats-io/transport-node/lib/node_transport.js",
-      import("npm:@nats-io/transport-node@3.4.0/lib/node_transport.js"),
+      import("npm:@nats-io/transport-node@3.5.0/lib/node_transport.js"),
     ),
   ]);
   // The patches use members that the package's types declare differently.
@@ -58,7 +58,7 @@ async function loadModule<T>(
   } catch (error) {
     if (!isModuleNotFound(error)) throw error;
     throw new Error(
-      "the NATS client is missing: run npm install @nats-io/transport-node@3.4.0",
+      "the NATS client is missing: run npm install @nats-io/transport-node@3.5.0",
     );
   }
 }

@@ -2,7 +2,6 @@
 import process from "node:process";
 import type { AnyNode, LogLevel } from "../../core/node/node.ts";
 import type { Message } from "../../core/rpc/message.ts";
-import { deferred } from "../../util/deferred.ts";
 import { LAUNCHER } from "../raft/status.ts";
 import { Admission } from "./admission.ts";
 import type { Connection } from "./connection.ts";
@@ -36,8 +35,8 @@ export class Participant {
   /** Undefined for a client, because clients can't conflict with nodes. */
   readonly #admission: Admission | undefined;
   readonly #startedAtMs: number;
-  readonly #initReply = deferred<void>();
-  readonly #eviction = deferred<Error>();
+  readonly #initReply = Promise.withResolvers<void>();
+  readonly #eviction = Promise.withResolvers<Error>();
   #isInitialized = false;
 
   constructor(

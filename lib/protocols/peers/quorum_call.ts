@@ -9,7 +9,6 @@ import { DEST } from "../../core/node/call_forms.ts";
 import type { AnyNode, SendBody } from "../../core/node/node.ts";
 import { awaitWithinLimits, TIMED_OUT } from "../../core/node/within_limits.ts";
 import { copyJson } from "../../util/copy_json.ts";
-import { deferred } from "../../util/deferred.ts";
 import { ErrorCode, isDefinite, RpcError } from "../../util/errors.ts";
 import { isThenable } from "../../util/guard.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
@@ -58,7 +57,7 @@ export class QuorumCall {
   readonly #isGood: QuorumOptions["isGood"];
   readonly #callerSignal: AbortSignal | undefined;
   readonly #rpcOptions: RpcOptions;
-  readonly #result = deferred<NonEmpty<Answer>>();
+  readonly #result = Promise.withResolvers<NonEmpty<Answer>>();
   /** Cancels the RPCs in flight when the call settles. */
   readonly #rpcController = new AbortController();
   readonly #answers: Answer[] = [];

@@ -1,5 +1,4 @@
 /** The leader's side of commands and queries. */
-import { type Deferred, deferred } from "../../util/deferred.ts";
 import type { AnyNode, RpcOptions } from "../../core/node/node.ts";
 import { eitherSignal } from "../../util/either_signal.ts";
 import { maybeApplied, notApplied } from "./errors.ts";
@@ -40,7 +39,7 @@ interface LeaderRequestsOptions {
 /** A query that waits until the leader has confirmed its leadership. */
 interface PendingQuery {
   query: unknown;
-  answer: Deferred<Result>;
+  answer: PromiseWithResolvers<Result>;
 }
 
 /**
@@ -54,7 +53,8 @@ export class LeaderRequests {
   readonly #settings: ReplicaSettings;
   readonly #onAccept: () => void;
   /** Accepted commands that are not applied yet, keyed by `keyOf`. */
-  readonly #pendingCommands: Map<string, Deferred<Result>> = new Map();
+  readonly #pendingCommands: Map<string, PromiseWithResolvers<Result>> =
+    new Map();
   /** Accepted queries, keyed by the id that `Raft.read` returned. */
   readonly #pendingQueries: Map<number, PendingQuery> = new Map();
   /**
@@ -192,7 +192,7 @@ export class LeaderRequests {
   #acceptQuery(raft: Raft, query: unknown): Promise<Result> {
     const id = raft.read();
     if (id === undefined) throw notApplied(`${raft.id} does not lead`);
-    const answer = deferred<Result>();
+    const answer = Promise.withResolvers<Result>();
     this.#pendingQueries.set(id, { query, answer });
     this.#onAccept();
     return answer.promise;
@@ -210,7 +210,7 @@ export class LeaderRequests {
       // this term.
       throw maybeApplied(`${raft.id} does not accept commands now`);
     }
-    const answer = deferred<Result>();
+    const answer = Promise.withResolvers<Result>();
     this.#pendingCommands.set(key, answer);
     this.#onAccept();
     return answer.promise;

@@ -9,7 +9,6 @@ import {
   asksForReply,
 } from "../../testing/causes/messages/linker.ts";
 import { isClient } from "../../testing/causes/messages/message.ts";
-import { deferred } from "../../util/deferred.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import type { NodeCommand } from "../languages/runtime.ts";
 import { LineProcess } from "../process/line_process.ts";
@@ -109,9 +108,9 @@ export class Replay {
   #exit: ProcessExit | undefined;
   #isCancelled = false;
   /** Resolves when the node sends its next message. */
-  #nextMessage = deferred<void>();
+  #nextMessage = Promise.withResolvers<void>();
   /** Resolves when the replay is cancelled, or the process exits. */
-  readonly #end = deferred<void>();
+  readonly #end = Promise.withResolvers<void>();
   /** The index of the first message in `script.awaited` that isn't due yet. */
   #dueIndex = 0;
   /** The time of the latest input in the stored run. */
@@ -270,14 +269,14 @@ export class Replay {
       if (match !== undefined) return true;
       const leftMs = untilMs - performance.now();
       if (this.isOver || leftMs <= 0) return false;
-      this.#nextMessage = deferred();
+      this.#nextMessage = Promise.withResolvers();
       await this.#sleep(Math.min(leftMs, LATE_MS), this.#nextMessage.promise);
     }
   }
 
   /** Waits for some time, unless an event comes or the replay ends. */
   async #sleep(ms: number, ...events: Promise<void>[]): Promise<void> {
-    const timeout = deferred<void>();
+    const timeout = Promise.withResolvers<void>();
     const timer = setTimeout(timeout.resolve, ms);
     await Promise.race([timeout.promise, this.#end.promise, ...events]);
     clearTimeout(timer);

@@ -55,8 +55,8 @@ const NESTED_MANIFEST = /CMakeLists\.txt$|meson\.build$/;
 /** The compilers for a file without a project. */
 const COMPILERS: Readonly<Record<string, string>> = {
   ".c": "cc -pthread",
-  ".cc": "c++ -std=c++20 -pthread",
-  ".cpp": "c++ -std=c++20 -pthread",
+  ".cc": "c++ -std=c++23 -pthread",
+  ".cpp": "c++ -std=c++23 -pthread",
   ".hs": "ghc -threaded",
 };
 

@@ -3,7 +3,6 @@
  * memory of each source line, is checked line by line. Any other program is
  * judged by the total size of one node.
  */
-import type { Deferred } from "../../util/deferred.ts";
 import { type LineOutcome, LineRun } from "./by_line/line_run.ts";
 import { SizeRun } from "./by_size/size_run.ts";
 import type { LeakOptions } from "./sample.ts";
@@ -33,7 +32,7 @@ type LineCheck = Pick<LineOutcome, "result" | "hasStarted">;
 export async function findLeaks(
   options: LeakOptions,
   hasFixedNodeCount: boolean,
-  abandoned: Deferred<NoVerdict>,
+  abandoned: PromiseWithResolvers<NoVerdict>,
 ): Promise<LeakResult> {
   const startsSmall = !hasFixedNodeCount && options.nodeIds.length > FEW_NODES;
   const byLine = startsSmall
@@ -53,7 +52,7 @@ export async function findLeaks(
 async function fallBackToSize(
   { result, hasStarted }: LineCheck,
   options: LeakOptions,
-  abandoned: Deferred<NoVerdict>,
+  abandoned: PromiseWithResolvers<NoVerdict>,
 ): Promise<LeakResult> {
   const { pace } = options;
   const reason = reasonOf(result);

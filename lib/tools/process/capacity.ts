@@ -132,8 +132,8 @@ export function watchCores(
 
 /** Returns the number of cores that Gyre can keep busy. */
 export function usableCores(): number {
-  // `availableParallelism` respects a container's quota in Deno, but not in
-  // Node.js 20.
+  // `availableParallelism` respects a container's quota in Deno. Other runtimes
+  // don't promise that.
   const quota = "deno" in process.versions ? undefined : cpuShare().quota;
   return Math.min(availableParallelism(), Math.ceil(quota?.cores ?? Infinity));
 }

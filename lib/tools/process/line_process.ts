@@ -4,7 +4,6 @@
  */
 import type { ChildProcess } from "node:child_process";
 import process from "node:process";
-import { deferred } from "../../util/deferred.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { Coverage } from "../languages/runtime.ts";
 import { variablesFor } from "../languages/runtimes.ts";
@@ -254,7 +253,7 @@ export class LineProcess implements NodeProcess {
 }
 
 async function waitAtMost(ms: number, event: Promise<unknown>): Promise<void> {
-  const timeout = deferred<void>();
+  const timeout = Promise.withResolvers<void>();
   const timer = setTimeout(timeout.resolve, ms);
   await Promise.race([event, timeout.promise]);
   clearTimeout(timer);

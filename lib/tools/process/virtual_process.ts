@@ -4,7 +4,6 @@
  * calls.
  */
 import { Buffer } from "node:buffer";
-import { deferred } from "../../util/deferred.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
 import { Random } from "../../util/random.ts";
 import type { Coverage } from "../languages/runtime.ts";
@@ -82,7 +81,7 @@ export interface VirtualContext {
 
 /** Runs a guest whenever it has input, or one of its timers is due. */
 export class VirtualProcess implements NodeProcess {
-  readonly #ended = deferred<ProcessExit>();
+  readonly #ended = Promise.withResolvers<ProcessExit>();
   readonly exited: Promise<ProcessExit> = this.#ended.promise;
   readonly #options: ProcessOptions;
   readonly #time: TestTime;

@@ -1,7 +1,6 @@
 /** Time that jumps from event to event. */
 import process from "node:process";
 import { setImmediate } from "node:timers/promises";
-import { deferred } from "../../util/deferred.ts";
 import { EventQueue } from "../../util/event_queue.ts";
 import type { TestTime } from "./machine.ts";
 
@@ -39,7 +38,7 @@ export class VirtualTime implements TestTime {
   }
 
   hold(): () => void {
-    const { promise, resolve } = deferred<void>();
+    const { promise, resolve } = Promise.withResolvers<void>();
     this.#held = promise;
     return () => {
       this.#held = undefined;

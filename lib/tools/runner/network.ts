@@ -12,7 +12,6 @@ import type { Service } from "../../testing/maelstrom/services.ts";
 import type { SendBody } from "../../core/node/node.ts";
 import type { Body, Message } from "../../core/rpc/message.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
-import { type Deferred, deferred } from "../../util/deferred.ts";
 import { parsesExactly, stringifyExact } from "../../util/exact_json.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { Random } from "../../util/random.ts";
@@ -165,7 +164,7 @@ export class TestNetwork {
    * a wrong line.
    */
   readonly #ignored = new Set<string>();
-  readonly #whenIgnored = new Map<string, Deferred<void>>();
+  readonly #whenIgnored = new Map<string, PromiseWithResolvers<void>>();
   /** The nodes whose process has printed several messages on one line. */
   readonly #withSharedLine = new Set<string>();
   /** The nodes that were killed, and have not started again. */
@@ -242,7 +241,11 @@ export class TestNetwork {
 
   /** Resolves once the output of a node is ignored. */
   whenIgnored(node: string): Promise<void> {
-    return getOrInsert(this.#whenIgnored, node, deferred<void>).promise;
+    return this.#ignoringOf(node).promise;
+  }
+
+  #ignoringOf(node: string): PromiseWithResolvers<void> {
+    return getOrInsert(this.#whenIgnored, node, () => Promise.withResolvers());
   }
 
   /**
@@ -349,7 +352,7 @@ export class TestNetwork {
       kind: "invalid-output",
       ...quoteLine(node, line, describeBadLine(badLine, this.#options)),
     });
-    getOrInsert(this.#whenIgnored, node, deferred<void>).resolve();
+    this.#ignoringOf(node).resolve();
   }
 
   #dropIfPartitioned(sent: SentMessage): boolean {

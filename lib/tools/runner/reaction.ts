@@ -7,7 +7,6 @@ import {
   typeLabelOf,
 } from "../../testing/causes/messages/message.ts";
 import { maelstromServices } from "../../testing/maelstrom/services.ts";
-import { deferred } from "../../util/deferred.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { Random } from "../../util/random.ts";
 import type { Machine } from "../process/machine.ts";
@@ -80,7 +79,7 @@ export function createAsker(
   return async (request, { lingers = false } = {}) => {
     // This call takes the place of the one `MAX_STARTING` calls earlier, if any.
     const earlierStart = starts.at(-MAX_STARTING);
-    const started = deferred<void>();
+    const started = Promise.withResolvers<void>();
     starts.push(started.promise);
     await earlierStart;
     try {
@@ -102,7 +101,7 @@ export class LoneNode {
   readonly #network: TestNetwork;
   readonly #processes: Processes;
   /** Resolves when no reply can come any more. */
-  readonly #ended = deferred<undefined>();
+  readonly #ended = Promise.withResolvers<undefined>();
   #hasExited = false;
   #lines: string[] = [];
   #sent = new Set<string>();
@@ -170,7 +169,7 @@ export class LoneNode {
 
   async #ask({ request, timeoutMs, lingers }: Question): Promise<Reaction> {
     const { time } = this.#machine;
-    const replied = deferred<Body>();
+    const replied = Promise.withResolvers<Body>();
     const src = this.#network.connect(({ body }) => replied.resolve(body));
     this.#network.send({ src, dest: NODE, body: { ...request, msg_id: 1 } });
     const over = Promise.race([

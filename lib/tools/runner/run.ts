@@ -8,7 +8,6 @@ import {
   createWorkload,
   WORKLOADS,
 } from "../../testing/maelstrom/workloads.ts";
-import { deferred } from "../../util/deferred.ts";
 import { Random } from "../../util/random.ts";
 import { registerSecrets } from "../../util/shorten.ts";
 import type { Coverage } from "../languages/runtime.ts";
@@ -117,7 +116,7 @@ export class TestRun {
    */
   readonly #ready = new Set<string>();
   /** Rejects when the test can't go on. */
-  readonly #earlyEnd = deferred<never>();
+  readonly #earlyEnd = Promise.withResolvers<never>();
   /** The time of the first request; 0 before it. */
   #startUs = 0;
   /**
@@ -134,7 +133,7 @@ export class TestRun {
   /** The time at which the recovery ends, once it has begun. */
   #recoveredUs: number | undefined;
   /** Resolves when the test may stop, because it will fail anyway. */
-  readonly #failureIsCertain = deferred<true>();
+  readonly #failureIsCertain = Promise.withResolvers<true>();
   #earlyChecks: EarlyChecks | undefined;
   /** Set if a phase was ended early, because a failure was certain. */
   #stoppedEarly: true | undefined;

@@ -6,7 +6,6 @@ import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { countLeaderChanges } from "../../testing/elections/leader_watch.ts";
 import { type FinalGap, findGap } from "../../testing/maelstrom/gaps.ts";
 import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
-import { deferred } from "../../util/deferred.ts";
 import {
   countErrorReplies,
   type ErrorReplies,
@@ -133,7 +132,7 @@ export class Seeds {
     const queue = new SeedQueue(this.#plan, stop);
     const notable = new NotableRuns(this.#plan);
     const successes = this.#createSuccesses(width);
-    const firstPlayed = deferred<void>();
+    const firstPlayed = Promise.withResolvers<void>();
     const { warmUp, isRealTime } = this.#engine;
     // The first seed decides whether the others wait for the nodes to serve.
     // That must not depend on the number of cores, so it runs alone.

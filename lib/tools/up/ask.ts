@@ -4,7 +4,6 @@ import {
   decodeForRouting,
   type Message,
 } from "../../core/rpc/message.ts";
-import { deferred } from "../../util/deferred.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { parseVerbatim, stringifyExact } from "../../util/exact_json.ts";
@@ -35,7 +34,7 @@ export async function ask(
 ): Promise<Body> {
   const src = `c${crypto.randomUUID().slice(0, 8)}`;
   // The node's reply, or the server's notice that the node is not running.
-  const incoming = deferred<Body>();
+  const incoming = Promise.withResolvers<Body>();
   const endpoint = new Endpoint(
     connection,
     subjects,
@@ -74,7 +73,7 @@ async function withTimeout<T>(
   ms: number,
   timeoutReply: Body,
 ): Promise<T | Body> {
-  const timeout = deferred<Body>();
+  const timeout = Promise.withResolvers<Body>();
   const timer = setTimeout(() => timeout.resolve(timeoutReply), ms);
   try {
     return await Promise.race([promise, timeout.promise]);

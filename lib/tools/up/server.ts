@@ -3,7 +3,6 @@ import { existsSync } from "node:fs";
 import { devNull } from "node:os";
 import { LineProcess } from "../process/line_process.ts";
 import { findProgram } from "../process/find_program.ts";
-import { deferred } from "../../util/deferred.ts";
 
 /**
  * The path at which Debian installs the server. `/usr/sbin` is not in every
@@ -35,7 +34,7 @@ export async function startServer(address: string): Promise<LineProcess> {
   }
   const colon = address.lastIndexOf(":");
   const [host, port] = [address.slice(0, colon), address.slice(colon + 1)];
-  const { promise: ready, resolve, reject } = deferred<void>();
+  const { promise: ready, resolve, reject } = Promise.withResolvers<void>();
   const server = await LineProcess.start({
     file,
     args: ["--addr", host, "--port", port],

@@ -17,7 +17,6 @@ import {
 import type { Subjects } from "../../protocols/nats/subjects.ts";
 import { serverOf } from "../../protocols/raft/messages.ts";
 import type { Role } from "../../protocols/raft/raft.ts";
-import { deferred } from "../../util/deferred.ts";
 import { describeWait } from "./recovery.ts";
 
 /** The time to wait for silent nodes, in ms. */
@@ -75,7 +74,9 @@ export async function fetchStatus(
   subjects: Subjects,
 ): Promise<ClusterStatus> {
   const announcements = new Map<string, Presence>();
-  const { promise: waiting, resolve: stopWaiting } = deferred<void>();
+  const { promise: waiting, resolve: stopWaiting } = Promise.withResolvers<
+    void
+  >();
   const isAllowed = await listen(connection, subjects, "*", {
     onAnnouncement(presence) {
       // A launcher that is still checking for conflicts runs no node yet.

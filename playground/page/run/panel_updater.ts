@@ -1,5 +1,4 @@
 /** Keeps the panels up to date, and reacts to the errors that they report. */
-import { deferred } from "../../../lib/util/deferred.ts";
 import type { Failure } from "../../failure.ts";
 import type { Frame } from "../../frame.ts";
 import type { Panels } from "../../panels.ts";
@@ -81,7 +80,7 @@ export class PanelUpdater {
   async refresh({ mayBeLong = false } = {}): Promise<void> {
     this.#isStale = this.#pending !== undefined;
     if (this.#pending || frame.value === undefined) return;
-    const update = deferred<void>();
+    const update = Promise.withResolvers<void>();
     this.#pending = update.promise;
     this.#updatedAt = performance.now();
     const isCurrent = trackRun();

@@ -3,14 +3,13 @@ import type { Server, ServerResponse } from "node:http";
 import { assertEquals, assertRejects } from "@std/assert";
 import { main as playground } from "../../../lib/commands/playground/main.ts";
 import { serveLocally } from "../../../lib/commands/shared/local_server.ts";
-import { deferred } from "../../../lib/util/deferred.ts";
 import { errorCode } from "../../../lib/util/describe_error.ts";
 import { test } from "../../support/permissions.ts";
 import { replaced } from "../../support/replaced.ts";
 import { runMain } from "../../support/run_script.ts";
 
 test("a local server announces its address, and serves until it closes", async () => {
-  const announced = deferred<string>();
+  const announced = Promise.withResolvers<string>();
   using _ = replaced(console, { log: announced.resolve });
   function answerOnce(this: Server, _: unknown, response: ServerResponse) {
     response.setHeader("connection", "close").end("a page");

@@ -14,44 +14,46 @@ import { captureConsole } from "../helpers.ts";
 
 posixTest(
   "a stored table has no value of --env, of gyre.json or of a script",
-  () => {
+  async () => {
     const folder = folderWith();
     const before = process.cwd();
     using _ = captureConsole();
-    fc.assert(fc.property(VALUES, VALUES, VALUES, (TYPED, SAVED, STATED) => {
-      const args = ["1", "2", "--env", `TYPED=${TYPED}`];
-      const failure = (name: string, value: string) =>
-        resultWith("invalid", {
-          lines: [shellCommand("gyre", [...args, `--env=${name}=${value}`])],
-        });
-      const origin = { file: "test.sh", line: 1 };
-      const rows = [
-        {
-          id: "1",
-          program: "a",
-          saved: { env: { SAVED } },
-          result: failure("SAVED", SAVED),
-        },
-        {
-          id: "2",
-          program: "b",
-          stated: { args: [], env: { STATED }, origin },
-          result: failure("STATED", STATED),
-        },
-      ];
-      const selection = {
-        parsed: parseWithoutHelp(TEST, args),
-        args,
-        saved: { path: "gyre.json" },
-      };
-      const plan = { ids: ["1", "2"], named: [], unlisted: [], unsaved: [] };
-      process.chdir(folder);
-      try {
-        printTable({ gyre: "gyre" }, selection as never, plan, rows, []);
-      } finally {
-        process.chdir(before);
-      }
-    }));
+    await fc.assert(
+      fc.property(VALUES, VALUES, VALUES, (TYPED, SAVED, STATED) => {
+        const args = ["1", "2", "--env", `TYPED=${TYPED}`];
+        const failure = (name: string, value: string) =>
+          resultWith("invalid", {
+            lines: [shellCommand("gyre", [...args, `--env=${name}=${value}`])],
+          });
+        const origin = { file: "test.sh", line: 1 };
+        const rows = [
+          {
+            id: "1",
+            program: "a",
+            saved: { env: { SAVED } },
+            result: failure("SAVED", SAVED),
+          },
+          {
+            id: "2",
+            program: "b",
+            stated: { args: [], env: { STATED }, origin },
+            result: failure("STATED", STATED),
+          },
+        ];
+        const selection = {
+          parsed: parseWithoutHelp(TEST, args),
+          args,
+          saved: { path: "gyre.json" },
+        };
+        const plan = { ids: ["1", "2"], named: [], unlisted: [], unsaved: [] };
+        process.chdir(folder);
+        try {
+          printTable({ gyre: "gyre" }, selection as never, plan, rows, []);
+        } finally {
+          process.chdir(before);
+        }
+      }),
+    );
     const tables = pathsIn(folder).filter((path) => path.endsWith(".txt"));
     assert(tables.length > 0);
     for (const path of tables) {

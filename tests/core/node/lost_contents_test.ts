@@ -47,28 +47,30 @@ const LOSSY: [unknown, string, string][] = [
   [-Infinity, "-Infinity", "finite"],
 ];
 
-Deno.test("a message is refused with the path and the fix, wherever the value is", () => {
+Deno.test("a message is refused with the path and the fix, wherever the value is", async () => {
   const steps = fc.array(fc.constantFrom("[1]", ".inner", '["a b"]'), {
     maxLength: 8,
   });
   const lossy = fc.constantFrom(...LOSSY);
-  fc.assert(fc.property(fc.jsonValue(), steps, lossy, (json, path, entry) => {
-    const [leaf, name, fix] = entry;
-    const nest = (leaf: unknown) =>
-      path.reduceRight<unknown>((inner, step) => {
-        if (step === "[1]") return [json, inner];
-        return step === ".inner" ? { inner, json } : { json, "a b": inner };
-      }, leaf);
-    const test = new TestNode(() => {});
-    test.node.send("n2", { type: "x", none: null, value: nest({}) });
-    const { message } = assertThrows(
-      () => test.node.send("n2", { type: "x", value: nest(leaf) }),
-      TypeError,
-    );
-    assertStringIncludes(message, `'body.value${path.join("")}' is ${name}`);
-    assertStringIncludes(message, fix);
-    assertEquals(test.sent().length, 1);
-  }));
+  await fc.assert(
+    fc.property(fc.jsonValue(), steps, lossy, (json, path, entry) => {
+      const [leaf, name, fix] = entry;
+      const nest = (leaf: unknown) =>
+        path.reduceRight<unknown>((inner, step) => {
+          if (step === "[1]") return [json, inner];
+          return step === ".inner" ? { inner, json } : { json, "a b": inner };
+        }, leaf);
+      const test = new TestNode(() => {});
+      test.node.send("n2", { type: "x", none: null, value: nest({}) });
+      const { message } = assertThrows(
+        () => test.node.send("n2", { type: "x", value: nest(leaf) }),
+        TypeError,
+      );
+      assertStringIncludes(message, `'body.value${path.join("")}' is ${name}`);
+      assertStringIncludes(message, fix);
+      assertEquals(test.sent().length, 1);
+    }),
+  );
 });
 
 Deno.test("values that lose nothing are sent", () => {

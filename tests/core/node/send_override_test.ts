@@ -61,8 +61,8 @@ const CALLS = fc.array(fc.record({
   waitMs: fc.constantFrom(0, 1, 30),
 }));
 
-Deno.test("whatever an override drops, delays, repeats or throws, each callback runs once, with its own reply", () => {
-  fc.assert(fc.property(CALLS, (calls) => {
+Deno.test("whatever an override drops, delays, repeats or throws, each callback runs once, with its own reply", async () => {
+  await fc.assert(fc.property(CALLS, (calls) => {
     const { node, clock, sent, answer } = setUp((send, dest, body) => {
       for (const step of calls[body.n]!.steps) {
         if (step === "throw") throw new Error("planned");

@@ -41,7 +41,7 @@ Deno.test("Kv has the same requests and results if its caller changes keys, valu
     ),
     { minLength: 3, maxLength: 6 },
   );
-  const property = fc.asyncProperty(calls, async (calls) => {
+  const property = fc.property(calls, async (calls) => {
     await assertNothingShared(async (caller) => {
       const test = new TestNode(() => {});
       const { node } = test;
@@ -73,7 +73,7 @@ Deno.test("retry has the same attempts if its caller changes its options and tho
     idempotent: fc.boolean(),
     retryIf: fc.constant((_: unknown, byDefault: boolean) => byDefault),
   }, { requiredKeys: ["maxAttempts"] });
-  const property = fc.asyncProperty(options, async (options) => {
+  const property = fc.property(options, async (options) => {
     await assertNothingShared(async (caller) => {
       const test = new TestNode(() => {});
       const outcome = retry(test.node, (limits) => {
@@ -97,7 +97,7 @@ Deno.test("a node behaves the same if its caller changes requests, limits, ids, 
     minLength: 2,
     maxLength: 4,
   });
-  const property = fc.asyncProperty(deadlines, async (deadlines) => {
+  const property = fc.property(deadlines, async (deadlines) => {
     await assertNothingShared(async (caller) => {
       const seen: unknown[] = [];
       const see = (value: unknown) => void seen.push(caller.reads(value));

@@ -58,21 +58,21 @@ Deno.test("numbers: other spellings of a number are read, and so are strings", (
   }
 });
 
-Deno.test("numbers: a node reads every number that a node writes", () => {
+Deno.test("numbers: a node reads every number that a node writes", async () => {
   const finite = fc.double({ noNaN: true, noDefaultInfinity: true });
   const number = fc.oneof(finite, fc.bigInt().map(Number));
-  fc.assert(fc.property(number, (value) => {
+  await fc.assert(fc.property(number, (value) => {
     const json = JSON.stringify(value);
     assertEquals(JSON.stringify(echoOf(json)["echo"]), json);
   }));
 });
 
-Deno.test("numbers: any literal comes back exactly, or as the float that it spells, or is refused", () => {
+Deno.test("numbers: any literal comes back exactly, or as the float that it spells, or is refused", async () => {
   const literal = fc.stringMatching(
     /^-?(0|[1-9]\d{0,21})(\.\d{1,21})?(e-?[0-4]?\d{1,2})?$/,
     { size: "medium" },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(literal, (json) => {
       const { code, echo } = echoOf(json);
       if (code === 12) return;

@@ -273,12 +273,12 @@ const largeInteger = fc.integer({ min: 53, max: 72 }).map(BigInt).chain((
   ([sign, size]) => sign * size,
 );
 
-Deno.test("decode reads every finite number that encode writes", () => {
+Deno.test("decode reads every finite number that encode writes", async () => {
   const finite = fc.oneof(
     fc.double({ noNaN: true, noDefaultInfinity: true }),
     largeInteger.map(Number),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(finite, (echo) => {
       const line = encode({
         src: "n1",
@@ -291,8 +291,8 @@ Deno.test("decode reads every finite number that encode writes", () => {
   );
 });
 
-Deno.test("decode accepts a large integer only if it keeps its digits", () => {
-  fc.assert(
+Deno.test("decode accepts a large integer only if it keeps its digits", async () => {
+  await fc.assert(
     fc.property(largeInteger, (integer) => {
       const nearest = Number(integer);
       const written = JSON.stringify(nearest);

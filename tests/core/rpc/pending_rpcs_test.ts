@@ -384,8 +384,8 @@ class Play {
   }
 }
 
-Deno.test("property: random commands call every callback exactly once, in order and never early", () => {
-  fc.assert(
+Deno.test("property: random commands call every callback exactly once, in order and never early", async () => {
+  await fc.assert(
     fc.property(
       fc.array(command, { maxLength: 200, size: "max" }),
       (commands) => {
@@ -403,8 +403,8 @@ Deno.test("property: random commands call every callback exactly once, in order 
   );
 });
 
-Deno.test("property: thousands of callbacks run exactly once and in order", () => {
-  fc.assert(
+Deno.test("property: thousands of callbacks run exactly once and in order", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 2 ** 31 - 2 }),
       fc.integer({ min: 2000, max: 8000 }),

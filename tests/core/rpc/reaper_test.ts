@@ -439,7 +439,7 @@ Deno.test("property: RPCs are reaped within 1 ms after their deadline, with at m
     fc.record({ settle: fc.nat() }),
   );
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { maxLength: 100, size: "max" }),
       async (steps) => {
         const { advance, clock, pending, register, settle } = setUp();

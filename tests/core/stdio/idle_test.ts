@@ -4,7 +4,6 @@ import { TextLineStream } from "@std/streams/text-line-stream";
 import { Node } from "../../../lib/core/node/node.ts";
 import { pipe } from "../../../lib/core/stdio/pipe.ts";
 import { VirtualClock } from "../../../lib/testing/unit/virtual_clock.ts";
-import { deferred } from "../../../lib/util/deferred.ts";
 
 /** Longer than a client waits for a reply, in ms. */
 const IDLE_MS = 10_000;
@@ -19,12 +18,12 @@ for (
     const node = new Node({ clock, log: () => {} });
     node.on("echo", ({ body }) => body);
 
-    let arrived = deferred<string | null>();
-    let written = deferred<string>();
+    let arrived = Promise.withResolvers<string | null>();
+    let written = Promise.withResolvers<string>();
     const input = {
       async read(buffer: Uint8Array) {
         const text = await arrived.promise;
-        arrived = deferred();
+        arrived = Promise.withResolvers();
         return text === null
           ? null
           : new TextEncoder().encodeInto(text, buffer).written;
@@ -53,7 +52,7 @@ for (
       },
     });
     async function ask(body: object): Promise<string> {
-      written = deferred();
+      written = Promise.withResolvers();
       arrived.resolve(JSON.stringify({ src: "c1", dest: "n1", body }) + "\n");
       return JSON.parse(await written.promise).body.type;
     }

@@ -3,7 +3,7 @@ import { assert } from "@std/assert";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only tasks with a browser download it
-import type { Browser, Locator } from "npm:playwright-core@1.64.1";
+import type { Browser, Locator } from "npm:playwright-core@1.66.1";
 import { leak } from "../../../playground/lessons/leak.ts";
 import { build } from "../../../scripts/playground/build.ts";
 import { type Look, openPlayground } from "../../playground/playground.ts";

@@ -4,7 +4,7 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only tasks with a browser download it
-import type { Browser } from "npm:playwright-core@1.64.1";
+import type { Browser } from "npm:playwright-core@1.66.1";
 import { outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";
 

@@ -1,6 +1,6 @@
 /** The runs of `deno task verify maelstrom`: the options of Maelstrom and of the binary. */
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only this task downloads it
-import { quantile } from "npm:simple-statistics@7.12.1";
+import { quantile } from "npm:simple-statistics@8.0.1";
 import { answers, missingKeys, recoveriesMs, silencesMs } from "./history.ts";
 
 /** A run of Maelstrom. */

@@ -77,11 +77,11 @@ const GO: Language = {
     });
     write(
       "vendor/modules.txt",
-      `# ${GO_LIBRARY} v0.0.0\n## explicit; go 1.21\n${GO_LIBRARY}\n`,
+      `# ${GO_LIBRARY} v0.0.0\n## explicit; go 1.27\n${GO_LIBRARY}\n`,
     );
     write(
       "go.mod",
-      `module solution\n\ngo 1.21\n\nrequire ${GO_LIBRARY} v0.0.0\n`,
+      `module solution\n\ngo 1.27\n\nrequire ${GO_LIBRARY} v0.0.0\n`,
     );
     write(this.file, source);
   },

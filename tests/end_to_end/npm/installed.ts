@@ -53,8 +53,8 @@ await succeed(
     "--no-audit",
     "--no-fund",
     archive,
-    "typescript@5.9.3",
-    "@types/node@20",
+    "typescript@7.1.2",
+    "@types/node@26",
   ],
   installed,
 );

@@ -2,7 +2,7 @@
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only this script downloads it
-import ts from "npm:typescript@5.9.3";
+import ts from "npm:typescript@6.0.3";
 import config from "../../../deno.json" with { type: "json" };
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));

@@ -38,7 +38,7 @@ const manifest = JSON.parse(
 const entries = Object.keys(manifest.exports);
 
 /** The NATS client, as docs/clusters/gyre-up.md installs it. */
-const NATS = ["@nats-io/transport-node@3.4.0"];
+const NATS = ["@nats-io/transport-node@3.5.0"];
 
 const INIT =
   `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}\n`;
@@ -135,7 +135,7 @@ Deno.test("publint finds no problems", async () => {
 });
 
 Deno.test("arethetypeswrong finds no problems", async () => {
-  const attw = "@arethetypeswrong/cli@0.18.5";
+  const attw = "@arethetypeswrong/cli@0.18.6";
   await succeed([npx, "-y", attw, file, "--profile", "esm-only"], project);
 });
 

@@ -41,7 +41,7 @@ export const PACKAGES: Checks = {
   "projects": {
     does: "types, tests and binaries of projects that use Gyre",
     full: tests("end_to_end/projects.system", "end_to_end/npm_script.system"),
-    shortTests: ["loosest", "strictest", "binary", "npm test .* node@20"],
+    shortTests: ["loosest", "strictest", "binary", "npm test "],
     isPortable: true,
   },
   "projects-2.7": {
@@ -87,23 +87,17 @@ export const PACKAGES: Checks = {
     env: BINARY,
     isPortable: true,
   },
-  "in-node-20": {
-    does: "the end-to-end tests in Node.js 20; after package",
+  "in-node": {
+    does: "the end-to-end tests in Node.js; after package",
     full: tests(...END_TO_END, ...STREAMS),
     shortTests: MAIN_CASES,
-    node: "node@20",
-  },
-  "in-node-24": {
-    does: "the same in Node.js 24",
-    full: tests(...END_TO_END, ...STREAMS),
-    shortTests: MAIN_CASES,
-    node: "node@24",
+    node: "node@26",
   },
   "in-bun": {
     does: "the same in Bun",
     full: tests(...END_TO_END),
     shortTests: MAIN_CASES,
-    node: "bun@1.3.3",
+    node: "bun@1.5.0",
   },
   "publish": {
     does: "a dry run of publishing to JSR",

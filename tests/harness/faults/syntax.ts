@@ -1,6 +1,6 @@
 // deno-lint-ignore-file no-import-prefix -- not in deno.json, so that users don't download it
 /** Parses TypeScript. */
-import ts from "npm:typescript@5.9.3";
+import ts from "npm:typescript@6.0.3";
 
 export { ts };
 

@@ -7,7 +7,7 @@ import { root } from "../../support/root.ts";
 import { inPage } from "../in_page.ts";
 import type { Playground } from "../playground.ts";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only this task downloads it
-import axe from "npm:axe-core@4.14.1";
+import axe from "npm:axe-core@4.14.2";
 
 const screenshots = new URL("dist/playground/", root);
 Deno.mkdirSync(screenshots, { recursive: true });

@@ -1,6 +1,5 @@
 /** The user's changes to a run, and the ways to a violation. */
 import { assertEquals } from "@std/assert";
-import { deferred } from "../../../lib/util/deferred.ts";
 import { createRun } from "../../../playground/runs.ts";
 import {
   cutsBetween,
@@ -244,7 +243,7 @@ Deno.test("times are in ms below 10 s", () => {
 Deno.test("intervene: the run pauses meanwhile, and the result is ignored if another run has begun", async () => {
   for (const isRefused of [false, true]) {
     await using page = await FakePage.at(100);
-    const late = deferred();
+    const late = Promise.withResolvers();
     const intervene = isRefused
       ? failWith({ message: "No" })
       : page.session.intervene;

@@ -1,6 +1,5 @@
 /** Starting runs, their failures, and the panels. */
 import { assertEquals } from "@std/assert";
-import { deferred } from "../../../lib/util/deferred.ts";
 import { createRun, RAFT_DEMO } from "../../../playground/runs.ts";
 import { sampleBroken, sampleMessage, samplePanels } from "../sample_frames.ts";
 import {
@@ -94,7 +93,7 @@ Deno.test("begin: a run that is still loading is replaced, with its worker", asy
 
 Deno.test("begin: a frame of the run before is ignored", async () => {
   await using page = await FakePage.at(10);
-  const late = deferred();
+  const late = Promise.withResolvers();
   const { step } = page.session;
   page.session.step = () => late.promise.then(() => step());
   const stepping = run.step();
@@ -153,7 +152,7 @@ Deno.test("failure: a syntax error has a line, whether the editor or only the br
 
 Deno.test("failure: a run that gets stuck returns to its last step in a new worker", async () => {
   await using page = await FakePage.at(40, OWN);
-  page.session.step = () => deferred().promise;
+  page.session.step = () => Promise.withResolvers().promise;
   const stepping = run.step();
   await page.settle();
   page.wait(5000);
@@ -170,7 +169,7 @@ Deno.test("failure: a run that gets stuck returns to its last step in a new work
 
 Deno.test("failure: code that gets stuck while it loads isn't tried again", async () => {
   await using page = await FakePage.at(0);
-  page.session.load = () => deferred().promise;
+  page.session.load = () => Promise.withResolvers().promise;
   const loading = run.begin(OWN);
   await page.settle();
   page.wait(5000);
@@ -183,7 +182,7 @@ Deno.test("failure: code that gets stuck while it loads isn't tried again", asyn
 
 Deno.test("failure: a worker that doesn't start is not blamed on the code", async () => {
   await using page = new FakePage();
-  page.session.load = () => deferred().promise;
+  page.session.load = () => Promise.withResolvers().promise;
   const loading = run.begin(OWN);
   await page.settle();
   page.wait(20_000);
@@ -197,7 +196,7 @@ Deno.test("failure: a worker that doesn't start is not blamed on the code", asyn
 Deno.test("failure: if a new worker doesn't start, the run on the page returns to its step in another", async () => {
   await using page = await FakePage.at(40, OWN);
   connection.remote.end(new Error("The worker was busy"));
-  page.session.step = () => deferred().promise;
+  page.session.step = () => Promise.withResolvers().promise;
   const stepping = run.step();
   await page.settle();
   page.wait(20_000);
@@ -213,7 +212,7 @@ Deno.test("failure: the notice appears even if the next worker doesn't start eit
   await using page = await FakePage.at(40, OWN);
   connection.remote.end(new Error("The worker was busy"));
   const { load } = page.session;
-  page.session.step = page.session.load = () => deferred().promise;
+  page.session.step = page.session.load = () => Promise.withResolvers().promise;
   const stepping = run.step();
   await page.settle();
   page.wait(20_000);
@@ -265,7 +264,7 @@ Deno.test("panels: requests during an update lead to one more, which also gets t
 
 Deno.test("panels: those of the run before are ignored", async () => {
   await using page = await FakePage.at(0);
-  const late = deferred();
+  const late = Promise.withResolvers();
   const { panels } = page.session;
   page.session.panels = () => late.promise;
   const refreshing = run.refreshPanels();
@@ -396,7 +395,7 @@ Deno.test("panels: a long check runs once the page has stayed at a step for 2 s"
 
 Deno.test("message: a look-up in a run that is replaced finds nothing", async () => {
   await using page = await FakePage.at(0);
-  page.session.message = () => deferred().promise;
+  page.session.message = () => Promise.withResolvers().promise;
   const lookUp = run.fetchMessage(1);
   page.wait(600); // only a busy worker is replaced
   await run.begin(ECHO);
@@ -414,7 +413,7 @@ Deno.test("message: one that arrives after another has been selected is ignored"
 
 Deno.test("panels: play waits while they take a failed run back to its first wrong answer", async () => {
   await using page = await FakePage.at(0);
-  const late = deferred();
+  const late = Promise.withResolvers();
   const { panels } = page.session;
   page.session.panels = (query) => late.promise.then(() => panels(query));
   page.frame = { ended: true, broken: [sampleBroken(900)] };

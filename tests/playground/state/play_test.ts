@@ -1,6 +1,5 @@
 /** Playing, pausing and stepping. */
 import { assertEquals, assertRejects } from "@std/assert";
-import { deferred } from "../../../lib/util/deferred.ts";
 import { RAFT_DEMO } from "../../../playground/runs.ts";
 import { sampleBroken, sampleFrame, sampleNodes } from "../sample_frames.ts";
 import { ECHO, failWith, FakePage, model, run } from "./fake_page.ts";
@@ -50,7 +49,7 @@ Deno.test("play: at full speed, each animation frame calls the worker, and the p
 for (const [factor, leadMs] of [[2, 500], [0.1, 50]] as const) {
   Deno.test(`play: at speed ${factor}, the picture gets at most ${leadMs} ms ahead of a slow worker`, async () => {
     await using page = await playAt(factor);
-    page.session.advance = () => deferred().promise;
+    page.session.advance = () => Promise.withResolvers().promise;
     await page.tick(1000);
     await page.tick(1000);
     assertEquals([shownMs.value, page.takeCalls().length], [leadMs, 1]);
@@ -219,7 +218,7 @@ Deno.test("play: the longer version of a run that has been replaced is dropped",
   await using page = await FakePage.at(10);
   page.frame.ended = true;
   await run.seek({ atMs: 10 });
-  const longer = deferred();
+  const longer = Promise.withResolvers();
   page.session.extended = () => longer.promise;
   const toggled = run.togglePlay();
   await run.begin(RAFT_DEMO);
@@ -311,7 +310,7 @@ Deno.test("step: a move pauses, and shows only the violation at its own time", a
 
 Deno.test("seek: a later call replaces a waiting one, and a step back waits for it", async () => {
   await using page = await FakePage.at(10);
-  const first = deferred();
+  const first = Promise.withResolvers();
   const { seek } = page.session;
   page.session.seek = (to) => first.promise.then(() => seek(to));
   const moves = [

@@ -17,9 +17,9 @@ Deno.test("changesBetween: groups the lines that differ", () => {
   ]);
 });
 
-Deno.test("changesBetween: undoing the changes gives the earlier text", () => {
+Deno.test("changesBetween: undoing the changes gives the earlier text", async () => {
   const lines = fc.array(fc.constantFrom("a", "b", ""), { minLength: 1 });
-  fc.assert(fc.property(lines, lines, (before, after) => {
+  await fc.assert(fc.property(lines, lines, (before, after) => {
     const undone: string[] = [...after];
     for (
       const { at, added, removed } of changesBetween(

@@ -139,7 +139,7 @@ Deno.test("layout: groups are side by side if they fit, and no node lies between
   );
 });
 
-Deno.test("layout: everything lies inside the picture", () => {
+Deno.test("layout: everything lies inside the picture", async () => {
   const pictures = fc.record({
     width: fc.integer({ min: 200, max: 1000 }),
     height: fc.constantFrom(120, 170, 200, 260, 460),
@@ -165,7 +165,7 @@ Deno.test("layout: everything lies inside the picture", () => {
       x > 0 && x < width && y > 0 && y < height
     );
   });
-  fc.assert(isInside, { seed: 1, numRuns: 400 });
+  await fc.assert(isInside, { seed: 1, numRuns: 400 });
 });
 
 Deno.test("layout: the clients above a node form a row up to the very edge, and then a column", () => {

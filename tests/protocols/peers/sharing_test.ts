@@ -54,7 +54,7 @@ const GOSSIP_STEP = fc.oneof(
 
 Deno.test("Gossip sends the same messages if its caller changes each update and its options", async () => {
   const steps = fc.array(GOSSIP_STEP, { minLength: 4, maxLength: 12 });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     steps,
     fc.boolean(),
     async (steps, splits) => {
@@ -182,7 +182,7 @@ for (const [name, fanOut] of Object.entries(FAN_OUTS)) {
     const replyTypes = fc.array(fc.constantFrom("ask_ok", "error", "none"), {
       minLength: 3,
     });
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.jsonValue(),
       replyTypes,
       async (value, types) => {

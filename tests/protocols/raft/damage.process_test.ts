@@ -83,7 +83,7 @@ test("with any byte of one journal changed, that node stays out, and the others 
     place: fc.noBias(fc.nat()),
     mask: fc.integer({ min: 1, max: 255 }),
   });
-  const property = fc.asyncProperty(damage, async ({ victim, place, mask }) => {
+  const property = fc.property(damage, async ({ victim, place, mask }) => {
     const directory = Deno.makeTempDirSync({ dir: folder });
     const damaged = recorded(victim);
     damaged[place % damaged.length]! ^= mask;

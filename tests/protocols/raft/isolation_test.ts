@@ -83,7 +83,7 @@ Deno.test("replica: changing each object after each call changes no message, jou
     ),
   }) as fc.Arbitrary<Call>;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(call, { minLength: 3, maxLength: 8 }),
       fc.constantFrom(1, 2, 1000),
       async (calls, compactAfter) =>

@@ -24,7 +24,7 @@ function contentOf(log: Log) {
   return { snapshot, lastIndex, lastTerm, members, entries };
 }
 
-Deno.test("storage: a restarted member has the last saved state after any changes of its log", () => {
+Deno.test("storage: a restarted member has the last saved state after any changes of its log", async () => {
   const step = fc.record({
     what: fc.constantFrom("append", "truncate", "compact", "restore"),
     size: fc.integer({ min: 0, max: 5 }),
@@ -32,7 +32,7 @@ Deno.test("storage: a restarted member has the last saved state after any change
     isSaved: fc.boolean(),
     fails: fc.boolean(),
   });
-  fc.assert(fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
     const journal = new MemoryJournal();
     const storage = new RaftStorage(journal, "n1/0", MEMBERS, NODE_IDS);
     const { log } = storage.stored;

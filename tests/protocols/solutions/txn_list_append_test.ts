@@ -501,9 +501,9 @@ function historyOf({ txns, swapped, isRight, isComplete }: Small) {
 
 for (const realTime of [true, false]) {
   const what = realTime ? "strict serializable" : "serializable";
-  Deno.test(`lists: the checker of ${what} agrees with trying all orders, for random histories`, () => {
+  Deno.test(`lists: the checker of ${what} agrees with trying all orders, for random histories`, async () => {
     const seen = { right: 0, wrong: 0, "wrong, unknown": 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(histories, (small) => {
         const history = historyOf(small);
         const checks = failed(history, { realTime });

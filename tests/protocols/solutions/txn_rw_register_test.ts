@@ -365,7 +365,7 @@ Deno.test("transactions, strict serializable: a single node passes, and nodes th
   });
 });
 
-Deno.test("transactions, strict serializable: random serializable histories pass", () => {
+Deno.test("transactions, strict serializable: random serializable histories pass", async () => {
   const operation = fc.tuple(
     fc.constantFrom("r" as const, "w" as const),
     fc.nat(1),
@@ -381,7 +381,7 @@ Deno.test("transactions, strict serializable: random serializable histories pass
   });
   const seen = { right: 0, found: 0 };
   const histories = fc.array(transaction, { minLength: 2, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (transactions) => {
       let value = 0;
       const written: (number | null)[][] = [[null], [null]];

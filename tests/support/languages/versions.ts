@@ -5,15 +5,17 @@ import { root } from "../root.ts";
 import { succeed } from "../succeed.ts";
 
 /** The minor versions of Python 3 that get pauses, up to the newest. */
-export const MINORS: readonly number[] = [8, 9, 10, 11, 12, 13, 14];
+export const MINORS: readonly number[] = [8, 9, 10, 11, 12, 13, 14, 15];
 
 const FOLDER = fileURLToPath(new URL("dist/pythons", root));
-/** Later releases of these packages don't run on Python 3.8. */
+/** The latest releases of these packages don't run on Python 3.8 and 3.9. */
 const PACKAGES = [
   "gevent==24.2.1; python_version < '3.9'",
   "greenlet==3.1.1; python_version < '3.9'",
-  "gevent==25.9.1; python_version >= '3.9'",
-  "greenlet==3.2.4; python_version >= '3.9'",
+  "gevent==25.9.1; python_version == '3.9'",
+  "greenlet==3.2.4; python_version == '3.9'",
+  "gevent==26.9.0; python_version > '3.9'",
+  "greenlet==3.5.6; python_version > '3.9'",
 ];
 
 /** Whether a command exists and succeeds. A version manager's shim may only exist. */

@@ -9,7 +9,6 @@ import type { LeakOptions } from "../../../lib/tools/leaks/sample.ts";
 import type { NoVerdict } from "../../../lib/tools/leaks/verdict.ts";
 import { verdictLines } from "../../../lib/tools/leaks/words.ts";
 import { createWorkload } from "../../../lib/testing/maelstrom/workloads.ts";
-import { deferred } from "../../../lib/util/deferred.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { fakeMachine, Heap, type Program } from "./fake_machine.ts";
 import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
@@ -34,7 +33,7 @@ export async function experiment(program: Program, setting: Setting = {}) {
     { bin: "fake", args: [] },
   );
   const sampler = setting.isSampled ? new Random(seed, "sampler") : undefined;
-  const abandoned = deferred<NoVerdict>();
+  const abandoned = Promise.withResolvers<NoVerdict>();
   let done = 0;
   const onRun = () => {
     if (++done !== steps) return;

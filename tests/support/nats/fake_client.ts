@@ -4,7 +4,6 @@ import { Connection } from "../../../lib/protocols/nats/connection.ts";
 import { Subjects } from "../../../lib/protocols/nats/subjects.ts";
 import { nextMacrotask } from "../../../lib/testing/unit/macrotask.ts";
 import { VirtualClock } from "../../../lib/testing/unit/virtual_clock.ts";
-import { deferred } from "../../../lib/util/deferred.ts";
 import { replaced } from "../replaced.ts";
 
 export const SUBJECTS = new Subjects("gyre");
@@ -20,9 +19,9 @@ export class FakeClient {
   readonly subscriptions = new Map<string, Callback>();
   readonly connection: Connection;
   readonly #published: { subject: string; text: string; reply?: string }[] = [];
-  readonly #closed = deferred<void>();
+  readonly #closed = Promise.withResolvers<void>();
   #isClosed = false;
-  #status = deferred<object>();
+  #status = Promise.withResolvers<object>();
 
   constructor() {
     const client = this as unknown as NatsConnection;
@@ -63,7 +62,7 @@ export class FakeClient {
   async *status() {
     for (;;) {
       yield await this.#status.promise;
-      this.#status = deferred();
+      this.#status = Promise.withResolvers();
     }
   }
 

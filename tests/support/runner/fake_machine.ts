@@ -7,7 +7,6 @@ import type {
   ProcessOptions,
 } from "../../../lib/tools/process/machine.ts";
 import { VirtualTime } from "../../../lib/tools/process/virtual_time.ts";
-import { type Deferred, deferred } from "../../../lib/util/deferred.ts";
 import { parseExact, stringifyExact } from "../../../lib/util/exact_json.ts";
 
 /** The time for which a node is busy before it handles a message, in ms. */
@@ -59,9 +58,9 @@ function start(
   time: VirtualTime,
 ): NodeProcess {
   const killed = { code: null, signal: "SIGKILL" };
-  const exit = deferred<ProcessExit>();
+  const exit = Promise.withResolvers<ProcessExit>();
   const calls: ((body: Fields) => void)[] = [];
-  let paused: Deferred<void> | undefined;
+  let paused: PromiseWithResolvers<void> | undefined;
   let isOver = false;
   const send = (dest: string, body: Fields) =>
     isOver || node.print({ src: node.id, dest, body });
@@ -123,7 +122,7 @@ function start(
       if (name === "SIGKILL") {
         if (node.unfinished !== "") options.onLine(node.unfinished);
         stop();
-      } else if (name === "SIGSTOP") paused ??= deferred();
+      } else if (name === "SIGSTOP") paused ??= Promise.withResolvers();
       else {
         paused?.resolve();
         paused = undefined;

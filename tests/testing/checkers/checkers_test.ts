@@ -164,7 +164,7 @@ function isLinearizableNaively(history: HistoryEntry[]): boolean {
   return search(all, null);
 }
 
-Deno.test("property: the search agrees with trying all orders", () => {
+Deno.test("property: the search agrees with trying all orders", async () => {
   const small = fc.nat(2);
   const operation = fc.record({
     f: fc.constantFrom("read", "write", "cas"),
@@ -176,7 +176,7 @@ Deno.test("property: the search agrees with trying all orders", () => {
     code: fc.constantFrom(11, 20, 22),
   });
   const seen = { pass: 0, fail: 0, unknown: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 7 }), (operations) => {
       const history = operations.map((
         { f, value, to, invokedAt, length, status, code },
@@ -239,7 +239,7 @@ Deno.test("set: an element can occur as often as clients have sent it", () => {
   assertEquals(outcomes(checkSet([add(), add(), read(3)])), ["fail"]);
 });
 
-Deno.test("set: a node's earlier reads change neither the findings about its later ones nor the latencies", () => {
+Deno.test("set: a node's earlier reads change neither the findings about its later ones nor the latencies", async () => {
   const element = fc.integer({ min: 0, max: 6 });
   const operation = fc.record({
     added: element,
@@ -250,7 +250,7 @@ Deno.test("set: a node's earlier reads change neither the findings about its lat
     lengthMs: fc.integer({ min: 0, max: 9 }),
   });
   const seen = { pass: 0, fail: 0, unknown: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 16 }), (operations) => {
       let invokedAt = 0;
       const all = new Set<number>();

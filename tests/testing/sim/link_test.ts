@@ -77,7 +77,7 @@ Deno.test("link: decodeLink returns the encoded run, and needs no URL escapes", 
     hasPlainElections: fc.boolean(),
     source: text,
   }, { requiredKeys: ["workload", "options"] });
-  await fc.assert(fc.asyncProperty(runs, async (run) => {
+  await fc.assert(fc.property(runs, async (run) => {
     const link = await encodeLink(run);
     assert(/^1\.[\w-]+$/.test(link), link);
     const same = JSON.parse(JSON.stringify(run)); // JSON has no -0
@@ -202,7 +202,7 @@ Deno.test("link: a run with a random change is valid or refused with a clear err
   };
   collect(copy);
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.nat(places.length - 1),
       values,
       async (place, value) => {

@@ -107,7 +107,7 @@ function sendAt(atMs: number): Intervention {
 }
 
 Deno.test("a simulation has the same run if its caller changes all that passes between them", async () => {
-  const property = fc.asyncProperty(SEEDS, async (seed) => {
+  const property = fc.property(SEEDS, async (seed) => {
     await assertNothingShared(async (caller) => {
       const seen: unknown[] = [];
       function see(value: unknown) {
@@ -208,7 +208,7 @@ Deno.test("Maelstrom's services keep their values if a caller changes requests a
     create_if_not_exists: fc.boolean(),
   });
   const ids = fc.constantFrom("lin-kv", "seq-kv", "lww-kv");
-  const property = fc.asyncProperty(
+  const property = fc.property(
     ids,
     fc.array(request),
     async (dest, bodies) => {

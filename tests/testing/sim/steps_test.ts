@@ -700,7 +700,7 @@ const action: fc.Arbitrary<InterventionAction> = (() => {
 
 Deno.test("random interventions replay to the same result and violate no invariant", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.nat(1000),
       fc.array(fc.tuple(fc.nat(60), fc.boolean(), action), { maxLength: 25 }),
       fc.boolean(),

@@ -255,8 +255,8 @@ posixTest(
       ),
       [
         "cc -pthread -o a a.c shared.c",
-        "c++ -std=c++20 -pthread -o a a.cc",
-        "c++ -std=c++20 -pthread -o a a.cpp",
+        "c++ -std=c++23 -pthread -o a a.cc",
+        "c++ -std=c++23 -pthread -o a a.cpp",
         "ghc -threaded -o a a.hs",
         undefined,
         undefined,

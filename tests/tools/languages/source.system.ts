@@ -332,7 +332,7 @@ Deno.test("source: a debug build keeps rustflags that are a string", async () =>
   });
 });
 
-for (const runner of ["tsx@4.20.6", "ts-node@10.9.2"]) {
+for (const runner of ["tsx@4.23.18", "ts-node@10.9.2"]) {
   Deno.test(`source: TypeScript that needs CommonJS runs with ${runner}, also in virtual time`, async () => {
     using project = new Project({
       "package.json": "{}",
@@ -341,7 +341,7 @@ for (const runner of ["tsx@4.20.6", "ts-node@10.9.2"]) {
         'import { name } from "./name";\nif (require.main === module) console.error("I am", name);',
       "name.ts": 'export const name: string = "a";',
     });
-    await project.run(["npm", "add", "-D", runner, "typescript@5.9.3"]);
+    await project.run(["npm", "add", "-D", runner, "typescript@6.0.3"]);
     await assertBuilds(project, ".", "a");
   });
 }

@@ -2,7 +2,6 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { packForParent } from "../../../lib/tools/search/programs/tasks.ts";
 import { Workers } from "../../../lib/tools/search/workers.ts";
-import { deferred } from "../../../lib/util/deferred.ts";
 import { WholeFloat } from "../../../lib/util/whole_float.ts";
 import { test } from "../../support/permissions.ts";
 import { historyOf, resultOf } from "../../support/runner/records.ts";
@@ -11,7 +10,10 @@ import { WRONG } from "./made_up_runs.ts";
 test("a further job waits for the first worker that is idle, and the end rejects all jobs", async () => {
   const workers = new Workers("none", 7);
   const cores: number[] = [];
-  const ends = Array.from({ length: workers.size + 2 }, () => deferred<void>());
+  const ends = Array.from(
+    { length: workers.size + 2 },
+    () => Promise.withResolvers<void>(),
+  );
   const jobs = ends.map(({ promise }) =>
     workers.use((_, core) => (cores.push(core), promise))
   );

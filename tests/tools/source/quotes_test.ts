@@ -1,6 +1,6 @@
 /** The functions that a verdict quotes, their order, and the folding of long ones. */
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Block } from "../../../lib/tools/diagnosis/analysis/source_lines.ts";
 import type { SourceMark } from "../../../lib/tools/diagnosis/story/story.ts";
 import { markAt } from "../../../lib/tools/source/quote.ts";
@@ -128,28 +128,33 @@ Deno.test("quotes: beyond 150 lines, a block is left out, and a mark keeps only 
   );
 });
 
-Deno.test("quotes: each mark is shown, the limit holds, and no code is hidden without a sign", () => {
+Deno.test("quotes: each mark is shown, the limit holds, and no code is hidden without a sign", async () => {
   const lengths = fc.array(fc.integer({ min: 1, max: 120 }), { minLength: 1 });
   const lines = fc.uniqueArray(fc.nat(999));
-  fc.assert(fc.property(lengths, lines, lines, (lengths, marked, blocked) => {
-    const text = functionsOf(...lengths);
-    const toLine = (n: number) => 1 + n % text.split("\n").length;
-    const marks = marked.map((n) => mark(toLine(n)));
-    const blocks = blocked.map((n) => block(toLine(n), toLine(n) + 5));
-    const quotes = choose(marks, blocks, text);
-    assertEquals(new Set(quotes.flatMap(({ marks }) => marks)), new Set(marks));
-    const count = quotes.flatMap(({ lines }) => lines).length;
-    assert(count <= 150 + 2 * marks.length, `${count} lines`);
-    for (const { title, lines } of quotes) {
-      const from = lines[0]!.at;
-      const to = from + lengths[Number(title.slice(1))]! - 1;
-      const hidden = linesOf({ from, to })
-        .filter((line) => !lines.some(({ at }) => at === line));
-      for (const { at, fold } of lines) {
-        assertEquals(fold !== "", hidden.includes(at + 1));
+  await fc.assert(
+    fc.property(lengths, lines, lines, (lengths, marked, blocked) => {
+      const text = functionsOf(...lengths);
+      const toLine = (n: number) => 1 + n % text.split("\n").length;
+      const marks = marked.map((n) => mark(toLine(n)));
+      const blocks = blocked.map((n) => block(toLine(n), toLine(n) + 5));
+      const quotes = choose(marks, blocks, text);
+      assertEquals(
+        new Set(quotes.flatMap(({ marks }) => marks)),
+        new Set(marks),
+      );
+      const count = quotes.flatMap(({ lines }) => lines).length;
+      assert(count <= 150 + 2 * marks.length, `${count} lines`);
+      for (const { title, lines } of quotes) {
+        const from = lines[0]!.at;
+        const to = from + lengths[Number(title.slice(1))]! - 1;
+        const hidden = linesOf({ from, to })
+          .filter((line) => !lines.some(({ at }) => at === line));
+        for (const { at, fold } of lines) {
+          assertEquals(fold !== "", hidden.includes(at + 1));
+        }
       }
-    }
-  }));
+    }),
+  );
 });
 
 Deno.test("quotes: a function without a name in the source is named by its type, or by its stack", () => {

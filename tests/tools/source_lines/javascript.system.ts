@@ -39,7 +39,7 @@ const FILES = {
 };
 const SINGLE =
   "test 3a --virtual-time --seed 1 --time-limit 2 --recovery-time 1";
-const TOOLS = "npm install tsx@4.20.6 ts-node@10.9.2 typescript@5.9.3";
+const TOOLS = "npm install tsx@4.23.18 ts-node@10.9.2 typescript@6.0.3";
 const COMPILE = `${TOOLS} && npx tsc --noCheck`;
 const ignore = byForm(true, false);
 

@@ -14,7 +14,6 @@ import {
   Observation,
   type ObserverOptions,
 } from "../../../lib/tools/source_lines/observed_run.ts";
-import { deferred } from "../../../lib/util/deferred.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
 
 const root = temporaryFolder();
@@ -36,7 +35,7 @@ async function start(
   options: Partial<ObserverOptions> = {},
 ) {
   const events: string[] = [];
-  const exit = deferred<void>();
+  const exit = Promise.withResolvers<void>();
   const observation = new Observation(
     Deno.makeTempDirSync({ dir: root }),
     { bin: "node", args: [], pace } as unknown as TestOptions,

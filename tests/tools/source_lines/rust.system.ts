@@ -57,7 +57,7 @@ for (
 ) {
   Deno.test(`Rust: a workspace's library has true lines, and no crate is built again, with the profile ${JSON.stringify(profile)}`, async () => {
     const manifest = (name: string) =>
-      `[package]\nname = "${name}"\nversion = "0.1.0"\nedition = "2021"\n`;
+      `[package]\nname = "${name}"\nversion = "0.1.0"\nedition = "2024"\n`;
     using project = new Project({
       "Cargo.toml":
         `[workspace]\nresolver = "2"\nmembers = ["app", "node"]\n[profile.release]\n${profile}`,
@@ -106,7 +106,7 @@ Deno.test("Rust: messages through Tokio's stdout have their true lines", {
     return runtime.block_on(out.flush()).unwrap();`.replaceAll("\n", "");
   using project = new Project({
     "Cargo.toml":
-      '[package]\nname = "node"\nedition = "2021"\n[dependencies]\ntokio = { version = "=1.55.0", features = ["rt", "io-std", "io-util"] }',
+      '[package]\nname = "node"\nedition = "2024"\n[dependencies]\ntokio = { version = "=1.55.1", features = ["rt", "io-std", "io-util"] }',
     "src/main.rs": SOURCE.replace("let mut out =", `if true { ${write} } $&`),
   });
   await project.gyre(`${LOSSY} --bin .`);

@@ -21,7 +21,6 @@ import {
   startInRealTime,
   startWithStacks,
 } from "../../../lib/tools/source_lines/watched_process.ts";
-import { deferred } from "../../../lib/util/deferred.ts";
 import { test } from "../../support/permissions.ts";
 import { folderWith } from "../../support/languages/fakes.ts";
 
@@ -30,7 +29,7 @@ const STACK = ["goroutine 1 [running]:", "main.f()", "\t/a.go:5 +0x1"];
 /** Returns a machine for one process. Everything that happens becomes an event. */
 function oneProcess() {
   const events: string[] = [];
-  const exit = deferred<void>();
+  const exit = Promise.withResolvers<void>();
   const node = {} as ProcessOptions;
   const machine = {
     start(options: ProcessOptions) {

@@ -1,6 +1,5 @@
 /** The input of a simulated process that has no pipes. */
 import type { AnyNode } from "../../../core/node/node.ts";
-import { type Deferred, deferred } from "../../../util/deferred.ts";
 import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";
 import type { Envelope } from "./envelope.ts";
 import type { ProcessIo } from "./process_io.ts";
@@ -20,7 +19,7 @@ export class LineIo implements ProcessIo {
   readonly #turns: ProcessTurns;
   #unreadLines: Envelope[] = [];
   /** Set while the node is waiting for the input queue to drain. */
-  #drained: Deferred<void> | undefined;
+  #drained: PromiseWithResolvers<void> | undefined;
 
   constructor(turns: ProcessTurns) {
     this.#turns = turns;
@@ -72,7 +71,7 @@ export class LineIo implements ProcessIo {
    */
   waitUntilDrained(): Promise<void> | undefined {
     if (this.#unreadLines.length === 0) return undefined;
-    this.#drained ??= deferred();
+    this.#drained ??= Promise.withResolvers();
     return this.#drained.promise;
   }
 

@@ -5,7 +5,6 @@
 import type { ServeOptions } from "../../../core/stdio/options.ts";
 import type { PipeRuntime } from "../../../core/stdio/pipe_parts.ts";
 import { TextLineStream } from "../../../core/stdio/text_line_stream.ts";
-import { deferred } from "../../../util/deferred.ts";
 import type { Random } from "../../../util/random.ts";
 import type { BytesOptions } from "./bytes_options.ts";
 import type { Envelope } from "./envelope.ts";
@@ -54,7 +53,7 @@ export class Pipes {
   readonly #world: PipesWorld;
   readonly #options: Required<BytesOptions>;
   /** Resolves with the name of the signal that the process receives. */
-  readonly #signal = deferred<string>();
+  readonly #signal = Promise.withResolvers<string>();
   /**
    * Passes the next line to the node. Set while a line that has been read is
    * held back until the next step.

@@ -1,5 +1,4 @@
 /** A signal that ends work in progress, with an optional reason. */
-import { type Deferred, deferred } from "../../../util/deferred.ts";
 import type { NoVerdict } from "../verdict.ts";
 
 /** A signal that can be polled or awaited. Only the first `stop` counts. */
@@ -10,7 +9,7 @@ export class Stop {
    * needless.
    */
   reason: NoVerdict | undefined;
-  readonly #stopped: Deferred<undefined> = deferred();
+  readonly #stopped: PromiseWithResolvers<undefined> = Promise.withResolvers();
 
   /** Resolves when `stop` is called. */
   get stopped(): Promise<undefined> {

@@ -5,7 +5,6 @@
  */
 import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
-import type { Deferred } from "../../../util/deferred.ts";
 import type { LeakyLibrary } from "../../languages/runtime.ts";
 import type { Usage } from "../../process/machine.ts";
 import { SetUpFailure } from "../../runner/set_up.ts";
@@ -59,13 +58,16 @@ interface Trial<T> extends Pick<LeakResult, "samples" | "errors" | "log"> {
 /** A leak check that judges one node by the total size of its memory. */
 export class SizeRun {
   readonly #options: LeakOptions;
-  readonly #abandoned: Deferred<NoVerdict>;
+  readonly #abandoned: PromiseWithResolvers<NoVerdict>;
 
   /**
    * @param abandoned Resolving it ends the run early. A leak that was already
    * found is still reported.
    */
-  constructor(options: LeakOptions, abandoned: Deferred<NoVerdict>) {
+  constructor(
+    options: LeakOptions,
+    abandoned: PromiseWithResolvers<NoVerdict>,
+  ) {
     this.#options = options;
     this.#abandoned = abandoned;
   }

@@ -5,26 +5,26 @@
 // The specifiers are complete, because projects that link to Gyre don't have its import map.
 // deno-lint-ignore-file no-import-prefix
 // @ts-types="./highlight.d.ts"
-import hljs from "npm:highlight.js@11.13.0/lib/core";
+import hljs from "npm:highlight.js@11.13.1/lib/core";
 // @ts-types="./highlight.d.ts"
-import cpp from "npm:highlight.js@11.13.0/lib/languages/cpp";
+import cpp from "npm:highlight.js@11.13.1/lib/languages/cpp";
 // @ts-types="./highlight.d.ts"
-import diff from "npm:highlight.js@11.13.0/lib/languages/diff";
+import diff from "npm:highlight.js@11.13.1/lib/languages/diff";
 // @ts-types="./highlight.d.ts"
-import go from "npm:highlight.js@11.13.0/lib/languages/go";
+import go from "npm:highlight.js@11.13.1/lib/languages/go";
 // @ts-types="./highlight.d.ts"
-import java from "npm:highlight.js@11.13.0/lib/languages/java";
+import java from "npm:highlight.js@11.13.1/lib/languages/java";
 // @ts-types="./highlight.d.ts"
-import javascript from "npm:highlight.js@11.13.0/lib/languages/javascript";
+import javascript from "npm:highlight.js@11.13.1/lib/languages/javascript";
 // @ts-types="./highlight.d.ts"
-import python from "npm:highlight.js@11.13.0/lib/languages/python";
+import python from "npm:highlight.js@11.13.1/lib/languages/python";
 // @ts-types="./highlight.d.ts"
-import ruby from "npm:highlight.js@11.13.0/lib/languages/ruby";
+import ruby from "npm:highlight.js@11.13.1/lib/languages/ruby";
 // @ts-types="./highlight.d.ts"
-import rust from "npm:highlight.js@11.13.0/lib/languages/rust";
+import rust from "npm:highlight.js@11.13.1/lib/languages/rust";
 // @ts-types="./highlight.d.ts"
-import typescript from "npm:highlight.js@11.13.0/lib/languages/typescript";
-import { Marked } from "npm:marked@18.2.1";
+import typescript from "npm:highlight.js@11.13.1/lib/languages/typescript";
+import { Marked } from "npm:marked@18.4.6";
 import { escape } from "../../../util/html.ts";
 
 const LANGUAGES = {

@@ -11,7 +11,6 @@ import {
   type ProcessExit,
   type ProcessOptions,
 } from "../../process/machine.ts";
-import { deferred } from "../../../util/deferred.ts";
 import { onAbort } from "../../../util/on_abort.ts";
 import { LogErrors } from "../log_errors.ts";
 
@@ -73,7 +72,7 @@ export async function pipeSample(
   const extraLines = staysOpen ? 0 : input.length + MAX_EXTRA_LINES;
   const maxLines = expected.length + extraLines;
   const lines: string[] = [];
-  const ended = deferred<Pick<Output, "exit" | "unsupported">>();
+  const ended = Promise.withResolvers<Pick<Output, "exit" | "unsupported">>();
   const end = () => ended.resolve({});
   const errors = new LogErrors();
   const onLine = (line: string) => {

@@ -1,6 +1,6 @@
 /**
- * Prepares a user's modules for Node.js 20 and the binary, which can't load
- * TypeScript, and don't know where `@gyre/node` is.
+ * Prepares a user's modules for Node.js and the binary, which can't load all
+ * of TypeScript, and don't know where `@gyre/node` is.
  */
 import {
   existsSync,

@@ -2,7 +2,6 @@
  * Plays runs side by side in real time, as many as the machine can take. Short
  * runs mostly wait.
  */
-import { deferred } from "../../../util/deferred.ts";
 import { Random } from "../../../util/random.ts";
 import type { Capacity } from "../../process/capacity.ts";
 import type { Machine } from "../../process/machine.ts";
@@ -69,7 +68,7 @@ export class Runs {
     isWanted: IsWanted,
   ): Promise<PlayedRun> {
     const previous = this.#latest;
-    const setUp = deferred<void>();
+    const setUp = Promise.withResolvers<void>();
     this.#latest = setUp.promise;
     const mayStart = () => !this.#signal.aborted && isWanted(false);
     const mayContinue = () => !this.#signal.aborted && isWanted(true);

@@ -1,6 +1,6 @@
 /** JSON from a page: what is repaired, and how an error is named. */
 import { assertEquals } from "@std/assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   brokenRule,
   describeJsonError,
@@ -11,9 +11,9 @@ import { seed } from "../../../support/form.ts";
 
 const STRING = /"((?:\\.|[^"\\])*)"/g;
 
-Deno.test("copied JSON: plain text is read exactly as JSON.parse reads it", () => {
+Deno.test("copied JSON: plain text is read exactly as JSON.parse reads it", async () => {
   const typo = fc.constantFrom("", ...'{}[]:,"\\ \n\t01.-et');
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.json(),
       fc.nat(),
@@ -33,10 +33,10 @@ Deno.test("copied JSON: plain text is read exactly as JSON.parse reads it", () =
   );
 });
 
-Deno.test("copied JSON: quotes and spaces are repaired, but the text of a string never changes", () => {
+Deno.test("copied JSON: quotes and spaces are repaired, but the text of a string never changes", async () => {
   const text = fc.string({ unit: fc.constantFrom(..."a ’\u00a0\u200b\\{") });
   const gap = fc.constantFrom("\u00a0", "\u200b", "\u3000\ufeff", "\r\n ");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(text, fc.array(text)), gap, (value, gap) => {
       const json = JSON.stringify(value);
       const copied = gap + json.replace(STRING, `${gap}“$1”${gap}`) + gap;

@@ -1,6 +1,6 @@
 /** The order of a watch's rows, and the layout of its screen. */
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { resolve } from "node:path";
 import { orderRows } from "../../../../lib/commands/shared/round/order.ts";
 import { lastLine } from "../../../../lib/commands/test/watch/last_line.ts";
@@ -34,10 +34,10 @@ Deno.test("watch: changed rows come first, and then those that failed", () => {
   assertEquals(idsAfter(), ["2,1,4", "2,1,4"]);
 });
 
-Deno.test("watch: wrapping breaks no word and no command", () => {
+Deno.test("watch: wrapping breaks no word and no command", async () => {
   const word = fc.integer({ min: 1, max: 50 }).map((n) => "x".repeat(n));
   const command = `gyre show ${"a b ".repeat(20)}c`;
-  fc.assert(fc.property(fc.array(word, { minLength: 1 }), (words) => {
+  await fc.assert(fc.property(fc.array(word, { minLength: 1 }), (words) => {
     const line = `${words.join(" ")}: ${command}`;
     const rows = wrapAtSpaces(line, 40, "gyre");
     assertEquals(rows.map((row) => row.trim()).join(" "), line);

@@ -1,6 +1,6 @@
 module solutions
 
-go 1.21
+go 1.27
 
 require github.com/jepsen-io/maelstrom/demo/go v0.0.0
 

@@ -160,7 +160,7 @@ const STEP = fc.record({
 }));
 const HISTORY = fc.array(STEP, { minLength: 1, maxLength: 7 }).map(historyOf);
 
-Deno.test("a proof names an operation that no linearization can contain", () => {
+Deno.test("a proof names an operation that no linearization can contain", async () => {
   const kinds = new Set<string>();
   const isSound = (history: HistoryEntry[], checkRefusals: boolean) => {
     const start = { ...history[0]!, completedAt: 0 };
@@ -180,7 +180,9 @@ Deno.test("a proof names an operation that no linearization can contain", () => 
     );
     assertEquals(check(rest, checkRefusals)?.outcome, "fail");
   };
-  fc.assert(fc.property(HISTORY, fc.boolean(), isSound), { numRuns: 5000 });
+  await fc.assert(fc.property(HISTORY, fc.boolean(), isSound), {
+    numRuns: 5000,
+  });
   assert(kinds.has("stale-value") && kinds.has("lost-value"));
 });
 

@@ -20,8 +20,8 @@ function distances(edges: [number, number][], from: number) {
   return lengths;
 }
 
-Deno.test("graph: `shortestPath` and `shortestCycle` return shortest paths of existing edges", () => {
-  fc.assert(fc.property(edges, fc.nat(9), (edges, most) => {
+Deno.test("graph: `shortestPath` and `shortestCycle` return shortest paths of existing edges", async () => {
+  await fc.assert(fc.property(edges, fc.nat(9), (edges, most) => {
     const graph = new Graph<number, { from: number; to: number }>();
     for (const [from, to] of edges) graph.add(from, to, { from, to });
     let shortest = Infinity;
@@ -46,8 +46,8 @@ Deno.test("graph: `shortestPath` and `shortestCycle` return shortest paths of ex
   }));
 });
 
-Deno.test("graph: `components` returns the strongly connected components that contain a cycle", () => {
-  fc.assert(fc.property(edges, (edges) => {
+Deno.test("graph: `components` returns the strongly connected components that contain a cycle", async () => {
+  await fc.assert(fc.property(edges, (edges) => {
     const graph = new Graph<number, undefined>();
     for (const [from, to] of edges) graph.add(from, to, undefined);
     const components = graph.cyclicComponents();

@@ -1,7 +1,7 @@
 /** The reservations of a test, and their words in every output. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatRowAsJson } from "../../../../lib/commands/table/row_json.ts";
 import { tableLines } from "../../../../lib/commands/table/table.ts";
 import { lastLine } from "../../../../lib/commands/test/watch/last_line.ts";
@@ -70,9 +70,9 @@ const kindsOf = (
   { reservations = [] }: { reservations?: readonly Reservation[] },
 ) => reservations.map(({ kind }) => kind);
 
-Deno.test("each output names the most important reservation, and no pass with one is green", () => {
+Deno.test("each output names the most important reservation, and no pass with one is green", async () => {
   const { summary, lines } = testOn(["1"], ECHOED);
-  fc.assert(fc.property(fc.shuffledSubarray(EXAMPLES), (chosen) => {
+  await fc.assert(fc.property(fc.shuffledSubarray(EXAMPLES), (chosen) => {
     const reservations = chosen.map(([kind]) => kind).sort(byImportance);
     const [, words] = EXAMPLES.find((known) => chosen.includes(known)) ?? [];
     const run = { ...summary, reservations, text: lines };

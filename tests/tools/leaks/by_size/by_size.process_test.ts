@@ -19,7 +19,6 @@ import {
   type Sample,
 } from "../../../../lib/tools/leaks/sample.ts";
 import type { NoVerdict } from "../../../../lib/tools/leaks/verdict.ts";
-import { deferred } from "../../../../lib/util/deferred.ts";
 import { test } from "../../../support/permissions.ts";
 import {
   fakeMachine,
@@ -67,7 +66,10 @@ async function runBySize(program: Program) {
       Promise.resolve(fakeMachine(program, () => new Heap(), () => {})),
     onSample() {},
   } as unknown as LeakOptions;
-  const { verdict, samples } = await new SizeRun(options, deferred<NoVerdict>())
+  const { verdict, samples } = await new SizeRun(
+    options,
+    Promise.withResolvers<NoVerdict>(),
+  )
     .run();
   const { ms, requests, replies, unanswered, rpcs } = samples.at(-1) ??
     sample();

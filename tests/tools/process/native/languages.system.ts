@@ -12,7 +12,7 @@ const SCRIPT =
 const PROGRAMS: Record<string, [string, ...string[]]> = {
   "Go": ["go build -o program goroutines.go", "./program"],
   "Rust with threads": [
-    "rustc --edition=2021 -o program threads.rs",
+    "rustc --edition=2024 -o program threads.rs",
     "./program",
   ],
   "Rust with tokio": [

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gunzipSync } from "node:zlib";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only tests with a browser download it
-import type { Frame, Page } from "npm:playwright-core@1.64.1";
+import type { Frame, Page } from "npm:playwright-core@1.66.1";
 import { readAsset } from "../../../../lib/tools/process/assets.ts";
 import type { StoredRecording } from "../../../../playground/replay/recording.ts";
 import {

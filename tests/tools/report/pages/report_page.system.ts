@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only tests with a browser download it
-import axe from "npm:axe-core@4.14.1";
+import axe from "npm:axe-core@4.14.2";
 import { runsPage } from "../../../../lib/tools/report/pages/runs_page.ts";
 import { plainFaults } from "../../../../lib/tools/runner/trace.ts";
 import { hasBrowser, launch } from "../../../support/browser.ts";

@@ -75,7 +75,7 @@ Deno.test("threads: a data race under a read lock, or under a copied mutex, gets
 
 Deno.test("threads: ThreadSanitizer fails a search, and is a hint in real and virtual time", async () => {
   using project = withFile("race.cpp");
-  const flags = "-std=c++17 -g -fsanitize=thread -pthread -o node".split(" ");
+  const flags = "-std=c++23 -g -fsanitize=thread -pthread -o node".split(" ");
   // Gyre quotes only the project's files, so this compiles the copy. Its header stays in the fixtures.
   await project.run([
     "g++",
