@@ -3,10 +3,10 @@
 
 use async_trait::async_trait;
 use maelstrom::protocol::Message;
-use maelstrom::{done, Error, Node, Result, Runtime};
-use serde_json::{json, Value};
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use maelstrom::{Error, Node, Result, Runtime, done};
+use serde_json::{Value, json};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 use tokio_context::context::Context;
 
