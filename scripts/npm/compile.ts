@@ -11,7 +11,7 @@ import { BUNDLED } from "../packages.ts";
 import { extractSync } from "./tar.ts";
 
 const NATS = "@nats-io/transport-node";
-const KOFFI = { name: "@koromix/koffi-win32-x64", version: "3.3.6" };
+const KOFFI = { name: "@koromix/koffi-win32-x64", version: "3.5.1" };
 const root = fileURLToPath(new URL("../../", import.meta.url));
 /** The compiled package, which `package.json` refers to. */
 const built = join(root, "dist/npm");
