@@ -1,8 +1,7 @@
-// deno-lint-ignore-file no-import-prefix -- the package doesn't export its transport class
 /** Loads the NATS client library lazily, because it is an optional dependency. */
 import { createRequire } from "node:module";
 import process from "node:process";
-import { patchTls, type Transport } from "./tls.ts";
+import { patchTls } from "./tls.ts";
 
 /** The exports of the NATS client library. */
 export type NatsLibrary = typeof import("@nats-io/transport-node");
@@ -20,16 +19,21 @@ export async function importNatsLibrary(): Promise<NatsLibrary> {
   if (global.Deno?.build.standalone && !("require" in global)) {
     Object.assign(global, { require: createRequire(import.meta.url) });
   }
-  const [library, { NodeTransport }] = await Promise.all([
-    loadModule("@nats-io/transport-node", import("@nats-io/transport-node")),
-    loadModule(
-      "@nats-io/transport-node/lib/node_transport.js",
-      import("npm:@nats-io/transport-node@3.5.0/lib/node_transport.js"),
-    ),
-  ]);
-  // The patches use members that the package's types declare differently.
-  patchTls(NodeTransport.prototype as unknown as Transport);
-  return library;
+  const library = await loadModule(
+    "@nats-io/transport-node",
+    import("@nats-io/transport-node"),
+  );
+  return {
+    ...library,
+    connect(options) {
+      // The package doesn't export its transport class. `connect` registers a
+      // factory for it at once, and reads from the socket only in a later turn.
+      const connecting = library.connect(options);
+      const transport = library.getTransportFactory()?.factory?.();
+      if (transport) patchTls(Object.getPrototypeOf(transport));
+      return connecting;
+    },
+  };
 }
 
 /** A module whose exports `T` may be wrapped in its default export. */

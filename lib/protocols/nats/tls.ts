@@ -1,16 +1,13 @@
 /**
- * Patches the TLS upgrade of the NATS client library, which offers no options for
- * these fixes.
+ * Makes the TLS upgrade of the NATS client library work in Deno 2.7. The library
+ * offers no options for these fixes.
  */
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 
 /** The members of the library's `NodeTransport` class that the patches use. */
-export interface Transport {
+interface Transport {
   socket: Socket;
-  /** The server's host name; empty if it was given as an IP address. */
-  tlsName: string;
-  options: { tls?: object | null };
   /** Reads the server's first line, which says whether it uses TLS. */
   peekInfo(): Promise<unknown>;
   startTLS(): Promise<TLSSocket>;
@@ -48,22 +45,10 @@ function pauseBeforeHandshake(prototype: Transport): void {
   };
 }
 
-/**
- * Makes `startTLS` verify the certificate against the server's actual address, and
- * reject if verification fails.
- */
+/** Makes `startTLS` reject if the certificate can't be verified. */
 function patchCertificateCheck(prototype: Transport): void {
   const { startTLS } = prototype;
   prototype.startTLS = async function (this: Transport) {
-    // For an IP address, the client would look for "localhost" in the certificate.
-    const isIpAddress = this.tlsName === "";
-    const hostOptions = isIpAddress
-      ? { host: this.socket.remoteAddress, servername: undefined }
-      : {};
-    this.options = {
-      ...this.options,
-      tls: { ...hostOptions, ...this.options.tls },
-    };
     const socket = await startTLS.call(this);
     // If Deno 2.7 rejects the certificate, it returns a socket without one, and
     // emits the error only once the socket is read.
