@@ -96,7 +96,7 @@ for (const [name, gyre] of Object.entries(BUILT)) {
     const line = "sim --node node.ts --seed 1 --ops 10 --faults none";
     for (
       const [flags, expected] of [
-        ["", /--only-ops 1\n/],
+        ["", /--only-ops 3\n/],
         [" --shrink-seconds 0", /failed: Error: oops\n.* at node.ts:7\n/],
       ] as const
     ) {
