@@ -222,7 +222,13 @@ Deno.test("Rust: the first panic has its message and its place, but not its thre
     errorsIn(rust, "thread 'a' panicked at 'old', a.rs:1:1", "note"),
     [[0, "thread 'a' panicked at 'old', a.rs:1:1"]],
   );
-  for (const file of ["vendor/x/src/a.rs", "/rustc/a.rs"]) {
+  for (
+    const file of [
+      "vendor/x/src/a.rs",
+      "/rustc/a.rs",
+      "/cargo/registry/25cdd57fae9f0462/hashbrown-0.17.1/src/raw.rs",
+    ]
+  ) {
     assertEquals(
       errorsIn(rust, `thread 'a' panicked at ${file}:1:1:`)[0]![2],
       `[${file}:1]`,

@@ -136,7 +136,7 @@ Deno.test("source: a compiler's error and a missing compiler are wrong arguments
     "rust/src/main.rs": "fn main() { missing() }",
   });
   const { code, stdout, stderr } = await project.gyre("sim 1 --bin go --json");
-  assertEquals([code, stdout], [2, ""]);
+  assertEquals([code, JSON.parse(stdout).verdict], [2, "not-started"]);
   match(stderr, /^#.*\ngo\/main.go:2:15: undefined: missing\ngyre sim: .*\n$/);
   await assertRefuses(project, "rust", /error\[E0425\][^]*src\/main.rs:1:13/);
   const wasm = await project.gyre("sim 1 --bin go", { GYRE_NATIVE: "off" });
@@ -336,7 +336,8 @@ for (const runner of ["tsx@4.23.18", "ts-node@10.9.2"]) {
   Deno.test(`source: TypeScript that needs CommonJS runs with ${runner}, also in virtual time`, async () => {
     using project = new Project({
       "package.json": "{}",
-      "tsconfig.json": '{ "compilerOptions": { "module": "commonjs" } }',
+      "tsconfig.json":
+        '{ "compilerOptions": { "module": "commonjs", "target": "es2022" } }',
       "echo.ts":
         'import { name } from "./name";\nif (require.main === module) console.error("I am", name);',
       "name.ts": 'export const name: string = "a";',

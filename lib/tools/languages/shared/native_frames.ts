@@ -11,7 +11,7 @@ import type { Frame } from "../runtime.ts";
 /** Matches the paths of the system's headers and libraries, and of the headers of C++. */
 const SYSTEM_PATH = /^\/usr\/(include|lib(64)?)\/|\/include\/c\+\+\//;
 /** Matches the paths under which Rust's own libraries were compiled. */
-const RUST_BUILD_PATH = /^\/rust(c|\/deps)\/|^library\//;
+const RUST_BUILD_PATH = /^\/(rustc|rust\/deps|cargo\/registry)\/|^library\//;
 /** Matches the paths of the sources that rustup and Cargo have downloaded. */
 const INSTALLED_RUST_PATH = /\/(rustlib|registry\/src|git\/checkouts)\//;
 /** Matches the paths of the sanitizers of GCC and Clang. */

@@ -72,8 +72,8 @@ Deno.test("native: only a Go program's own locks are chosen, even if it is strip
       assert(owners.includes("main.(*counter).increment"));
       assertEquals(owners.filter((name) => !name.startsWith("main.")), []);
       assertEquals(
-        lockSites(new Elf(readFileSync(stripped))).flat(),
-        sites,
+        lockSites(new Elf(readFileSync(stripped))).flat().toSorted(),
+        sites.toSorted(),
       );
     },
   ));

@@ -138,14 +138,11 @@ fn frames_of(text: &str) -> Vec<Frame<'_>> {
             let place = place.trim().strip_prefix("at ")?;
             let (file, numbers) = place.split_at(place.rfind(".rs:")? + ".rs".len());
             let line = numbers.split(':').nth(1)?;
-            let is_standard = ["/rustc/", "/rust/deps/", "/rustlib/"]
-                .iter()
-                .any(|one| file.contains(one));
             let symbol = call
                 .split_once(": ")
                 .map_or(call, |(_, symbol)| symbol)
                 .trim();
-            (!is_standard).then(|| Frame {
+            (!is_standard(file)).then(|| Frame {
                 path: path_of(symbol),
                 file,
                 line,
@@ -153,6 +150,14 @@ fn frames_of(text: &str) -> Vec<Frame<'_>> {
             })
         })
         .collect()
+}
+
+/// Whether a file belongs to the standard library, or to a crate inside it, such as hashbrown.
+fn is_standard(file: &str) -> bool {
+    // A crate that the user's Cargo has downloaded is below "registry/src".
+    let is_built_in_crate = file.starts_with("/cargo/registry/") && crate_of(file).is_none();
+    let folders = ["/rustc/", "/rust/deps/", "/rustlib/"];
+    is_built_in_crate || folders.iter().any(|folder| file.contains(folder))
 }
 
 /// Removes the type arguments and closures from a symbol such as
