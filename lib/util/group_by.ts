@@ -1,13 +1,11 @@
 import type { NonEmpty } from "./non_empty.ts";
 
-/** Groups items by key. A substitute for `Map.groupBy`, which older engines lack. */
+/** `Map.groupBy`, with a type which says that no group is empty. */
 export function groupBy<T, Key = string>(
   items: readonly T[],
   keyOf: (item: NoInfer<T>) => Key,
 ): Map<Key, NonEmpty<T>> {
-  const groups = new Map<Key, NonEmpty<T>>();
-  for (const item of items) addToGroup(groups, keyOf(item), item);
-  return groups;
+  return Map.groupBy(items, (item) => keyOf(item)) as Map<Key, NonEmpty<T>>;
 }
 
 /** Appends an item to the group for `key`, creating the group if necessary. */

@@ -19,10 +19,7 @@ export async function importNatsLibrary(): Promise<NatsLibrary> {
   if (global.Deno?.build.standalone && !("require" in global)) {
     Object.assign(global, { require: createRequire(import.meta.url) });
   }
-  const library = await loadModule(
-    "@nats-io/transport-node",
-    import("@nats-io/transport-node"),
-  );
+  const library = await loadPackage();
   return {
     ...library,
     connect(options) {
@@ -36,29 +33,22 @@ export async function importNatsLibrary(): Promise<NatsLibrary> {
   };
 }
 
-/** A module whose exports `T` may be wrapped in its default export. */
-type ImportedModule<T> = T & { default?: T };
-
 /**
- * Awaits a module's import. If the module is not installed next to Gyre, falls
- * back to the running program's project.
- *
- * @param name The specifier for the fallback.
- * @param loading The import. The caller starts it, because bundlers need a
- * literal specifier.
+ * Imports the package. If it is not installed next to Gyre, falls back to the
+ * running program's project.
  */
-async function loadModule<T>(
-  name: string,
-  loading: Promise<ImportedModule<T>>,
-): Promise<T> {
+async function loadPackage(): Promise<NatsLibrary> {
   try {
-    const module = await loading;
+    // Bundlers need a literal specifier.
+    const module: NatsLibrary & { default?: NatsLibrary } = await import(
+      "@nats-io/transport-node"
+    );
     return module.default ?? module; // bundled CommonJS has only a default export
   } catch (error) {
     if (!isModuleNotFound(error)) throw error;
   }
   try {
-    return requireFromProject(name);
+    return requireFromProject("@nats-io/transport-node");
   } catch (error) {
     if (!isModuleNotFound(error)) throw error;
     throw new Error(
