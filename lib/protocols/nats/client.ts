@@ -3,6 +3,8 @@ import { createRequire } from "node:module";
 import process from "node:process";
 import { patchTls } from "./tls.ts";
 
+const INSTALL_COMMAND = "npm install @nats-io/transport-node@3.5.0";
+
 /** The exports of the NATS client library. */
 export type NatsLibrary = typeof import("@nats-io/transport-node");
 
@@ -10,7 +12,7 @@ export type NatsLibrary = typeof import("@nats-io/transport-node");
  * Imports the client library, and patches its TLS handling. In a compiled binary,
  * also defines a global `require`.
  *
- * @throws {Error} The package is not installed.
+ * @throws {Error} The package is not installed, or is too old.
  */
 export async function importNatsLibrary(): Promise<NatsLibrary> {
   const global = globalThis as { Deno?: { build: { standalone?: boolean } } };
@@ -20,6 +22,10 @@ export async function importNatsLibrary(): Promise<NatsLibrary> {
     Object.assign(global, { require: createRequire(import.meta.url) });
   }
   const library = await loadPackage();
+  // npm doesn't check the version in a project that links to a clone.
+  if (typeof library.getTransportFactory !== "function") {
+    throw new Error(`the NATS client is too old: run ${INSTALL_COMMAND}`);
+  }
   return {
     ...library,
     connect(options) {
@@ -52,7 +58,7 @@ async function loadPackage(): Promise<NatsLibrary> {
   } catch (error) {
     if (!isModuleNotFound(error)) throw error;
     throw new Error(
-      "the NATS client is missing: run npm install @nats-io/transport-node@3.5.0",
+      `the NATS client is missing: run ${INSTALL_COMMAND}`,
     );
   }
 }
