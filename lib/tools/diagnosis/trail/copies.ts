@@ -18,7 +18,10 @@ import { formatPreciseSeconds } from "../../../testing/causes/phrases.ts";
 import type { Label, Mark } from "../../../testing/causes/pointers.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
-import { hasWrite, type Written } from "./has_write.ts";
+import {
+  hasWrite,
+  type Written,
+} from "../../../testing/causes/messages/has_write.ts";
 
 /** A copy that travels this long is labelled with its arrival. */
 const LONG_DELAY_MS = 200;

@@ -1,5 +1,5 @@
 import { assert } from "@std/assert";
-import { hasWrite } from "../../../../lib/tools/diagnosis/trail/has_write.ts";
+import { hasWrite } from "../../../../lib/testing/causes/messages/has_write.ts";
 
 const WRITE = { key: 3, value: 4 };
 

@@ -3,7 +3,7 @@
  * are small numbers, too, so a key and a value count only if they stand together
  * as they do in a request, or in a map of all keys.
  */
-import { isCollection } from "../../../testing/causes/messages/relevance.ts";
+import { isCollection } from "./relevance.ts";
 
 /** Matches a name such as "key", "Key", "op_key" or "k". */
 const KEY_NAME = /key$|^k$/i;
