@@ -97,7 +97,8 @@ function findMainCause(causes: readonly AnyCause[]): AnyCause | undefined {
  * uses it to check that a smaller run still shows the same cause.
  */
 export function provenCause(result: TestResult): AnyCause["kind"] | undefined {
-  return listCauses(result).find(isProven)?.kind;
+  const kind = listCauses(result).find(isProven)?.kind;
+  return kind && (ALL_RULES[kind].shrinksTo ?? kind);
 }
 
 /** Whether a cause explains the failure, rather than being a hint or an observation. */

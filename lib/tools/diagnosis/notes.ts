@@ -66,7 +66,7 @@ export function failureNotes(run: Case, options: TestOptions): Note[] {
     ...languageNotes(run, options.bin),
     ...slownessNotes(run, options),
     ...adviceNotes(run),
-    ...hasRaftCause(run) ? [] : raftHints(result),
+    ...raftHints(result, causes),
   ].sort((a, b) => rankNote(a) - rankNote(b));
   // After a thread has died, suggest only the fix for its error: the node may have the right logic,
   // and only have lost the thread that runs it.
@@ -76,14 +76,21 @@ export function failureNotes(run: Case, options: TestOptions): Note[] {
   return hasDeadThread ? notes.filter((note) => !isOtherFix(note)) : notes;
 }
 
-function hasRaftCause({ causes }: Case): boolean {
-  return causes.some(({ kind }) => ALL_RULES[kind].breaksRaft);
-}
-
-/** Names the first rule of Raft that a run has broken, without saying that it did harm. */
-export function raftHints(result: TestResult): Note[] {
+/**
+ * Names the first rule of Raft that a run has broken, without saying that it did
+ * harm. The hint is left out if a cause has its fix, or if it has no fix and a
+ * cause is of its kind.
+ */
+export function raftHints(
+  result: TestResult,
+  causes: readonly AnyCause[] = [],
+): Note[] {
   const broken = findBrokenRuleInTest(result);
-  return broken ? [causeHint(broken)] : [];
+  if (broken === undefined) return [];
+  const isRepeated = causes.some(({ kind, remedy }) =>
+    broken.remedy ? remedy?.kind === broken.remedy.kind : kind === broken.kind
+  );
+  return isRepeated ? [] : [causeHint(broken)];
 }
 
 function putHintsLast(causes: readonly AnyCause[]): AnyCause[] {

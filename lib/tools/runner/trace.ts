@@ -18,6 +18,7 @@ export interface TabledRun extends RunFacts {
   setUp?: readonly SentMessage[];
   causedFaults?: readonly CausedFault[];
   pipeEvents?: readonly TraceEvent[];
+  startUs?: number;
 }
 
 const tables = new WeakMap<TabledRun, MessageTable>();
@@ -31,7 +32,12 @@ export function tableOf(run: TabledRun): MessageTable {
   if (cached) return cached;
   const { setUp = [], messages, causedFaults = [], pipeEvents = [] } = run;
   const events = toTraceEvents(setUp.concat(messages), causedFaults);
-  const table = new MessageTable(events.concat(pipeEvents), run);
+  // An exit's time counts from the machine's start, but a message's from the first request.
+  const startMs = (run.startUs ?? 0) / 1000;
+  const pipes = pipeEvents.map((event) =>
+    event.e === "exit" ? { ...event, t: event.t - startMs } : event
+  );
+  const table = new MessageTable(events.concat(pipes), run);
   tables.set(run, table);
   return table;
 }

@@ -16,6 +16,8 @@ export interface Variant {
   batchSize: number;
   /** The type of a snapshot, if the nodes compact their logs. */
   snapshotType: string | undefined;
+  /** Whether the nodes restart, with their term, vote and log from a disk. */
+  hasRestarts: boolean;
 }
 
 export const MISTAKES = [
@@ -69,6 +71,7 @@ export const PLAIN: Variant = {
   ignoresOldTerms: false,
   batchSize: Infinity,
   snapshotType: undefined,
+  hasRestarts: false,
 };
 
 /** Draws the choices of a correct Raft. */
@@ -88,6 +91,7 @@ export function drawVariant(random: Random): Variant {
     ignoresOldTerms: random.chance(0.2),
     batchSize: random.pick([1, 3, Infinity]),
     snapshotType: random.pick([undefined, "install_snapshot", "catch_up"]),
+    hasRestarts: random.chance(0.5),
   };
 }
 
@@ -122,6 +126,11 @@ class Server {
     for (const peer of this.peers) {
       this.send(peer, { type: "request_vote", term, isPre, ...this.#last });
     }
+  }
+
+  /** Forgets all but the term, the vote and the log. */
+  reload(): void {
+    [this.role, this.#commit] = ["follower", 0];
   }
 
   submit(op: unknown): void {
@@ -285,7 +294,8 @@ export function playRaft(
     const fault = table.faults.length;
     table.add({ t: ++nowMs, e: "fault", fault, kind: "crash", node });
     table.add({ t: ++nowMs, e: "heal", fault });
-    servers.set(node, start(node));
+    if (mistake === "has no disk") servers.set(node, start(node));
+    else servers.get(node)!.reload();
   }
 
   let isolated: string | undefined;
@@ -305,9 +315,8 @@ export function playRaft(
   for (let step = 0; step < STEPS; step++) {
     if (random.chance(0.5)) nowMs++;
     if (random.chance(0.02)) isolated = random.pick([undefined, ...ids]);
-    if (mistake === "has no disk" && random.chance(0.01)) {
-      restart(random.pick(ids));
-    }
+    const mayRestart = variant.hasRestarts || mistake === "has no disk";
+    if (mayRestart && random.chance(0.01)) restart(random.pick(ids));
     const server = servers.get(random.pick(ids))!;
     if (server.role === "leader" && random.chance(0.3)) {
       if (random.chance(0.5)) server.submit(`write ${step}`);

@@ -1,4 +1,5 @@
 /** Writes the messages of a small Raft cluster by hand. */
+import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
 import type { SendEvent } from "../../../lib/testing/trace/known_event.ts";
 import { type Delivery, LOST, Run } from "./scripted_run.ts";
 
@@ -15,6 +16,9 @@ export interface AppendOptions extends Delivery {
 
 /** A run of n0, n1 and n2. Each message takes no time, and is followed by 1 ms. */
 export class RaftRun extends Run {
+  /** The commands by their position, such as "2.1" for index 1 in term 2. Any other entry has its position as its command. */
+  readonly commands = new Map<string, unknown>();
+
   requestVote(
     src: string,
     dest: string,
@@ -61,7 +65,10 @@ export class RaftRun extends Run {
     log: Log,
     { after = 0, commit = 0, fields, ...delivery }: AppendOptions = {},
   ): SendEvent {
-    const entries = log.map((term, i) => ({ term, op: `${term}.${i + 1}` }));
+    const entries = log.map((term, i) => {
+      const position = `${term}.${i + 1}`;
+      return { term, op: this.commands.get(position) ?? position };
+    });
     return this.wait(1).ask(src, dest, {
       type: "append_entries",
       term,
@@ -82,6 +89,25 @@ export class RaftRun extends Run {
   commitAtN0(log: Log = [1]): this {
     this.elect("n0", "n1", 1).accept(this.append("n0", "n1", 1, log));
     return this.lead("n0", 1, log, log.length);
+  }
+
+  /** Lets a client write a value to key 1. It becomes the entry at `position`, which `replicate` sends. */
+  write(
+    node: string,
+    value: number,
+    position: string,
+    replicate: () => unknown,
+  ): HistoryEntry {
+    this.commands.set(position, { type: "write", key: 1, value });
+    return this.wait(1).operation(
+      { f: "write", node, key: 1, value },
+      replicate,
+    );
+  }
+
+  /** Lets a client read key 1. */
+  read(node: string, result: number | null = null): HistoryEntry {
+    return this.wait(1).operation({ f: "read", node, key: 1, result });
   }
 
   restart(node: string): this {

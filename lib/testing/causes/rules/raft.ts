@@ -53,6 +53,7 @@ export const RAFT_RULES: Rules<RaftCause> = {
   },
   "replaced-entry": {
     ...RAFT_DEFAULTS,
+    shrinksTo: "lacks-entry",
     describe(cause) {
       const { node, term, entry, proof, isFollower } = cause;
       const action = isFollower

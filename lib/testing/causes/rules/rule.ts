@@ -55,6 +55,8 @@ export interface Rule<C = AnyCause, Found = C> {
   drawsOperations?: true;
   /** Set if the cause is a broken rule of Raft. */
   breaksRaft?: true;
+  /** The kind of cause that the same bug may have in a smaller run. Shrinking treats both as one. */
+  shrinksTo?: AnyCause["kind"];
   /** Set if the node did reply, but took too long. */
   showsSlowReply?: true;
   /**

@@ -6,7 +6,12 @@ import {
 } from "../../messages/message.ts";
 import type { MessageTable } from "../../messages/table.ts";
 import type { Tally, TwoLeaders, TwoVotes } from "../cause.ts";
-import { type Append, type RaftEvents, termKey } from "./events.ts";
+import {
+  type Append,
+  type RaftEvents,
+  type RaftRun,
+  termKey,
+} from "./events.ts";
 
 /** A message that commits its sender to a candidate. */
 interface Choice {
@@ -16,7 +21,7 @@ interface Choice {
 }
 
 /** Returns the first append of each leader in each term. */
-function listTakeovers({ appends }: RaftEvents): Append[] {
+export function listTakeovers({ appends }: RaftEvents): Append[] {
   const byLeader = groupBy(
     appends,
     ({ message, term }) => termKey(message.src, term),
@@ -99,6 +104,22 @@ export function findTwoLeaders(
     firstByTerm.set(second.term, second);
   }
   return undefined;
+}
+
+/** Blames the second vote that let two nodes lead a term, or else one of these leaders. */
+export function explainTwoLeaders(
+  one: Append,
+  other: Append,
+  { events, table }: RaftRun,
+): TwoVotes | TwoLeaders {
+  const leaders = [one.message.src, other.message.src];
+  const doubleVote = findDoubleVotes(events, table).find((
+    { term, candidates },
+  ) => term === one.term && candidates.every((node) => leaders.includes(node)));
+  if (doubleVote) return doubleVote;
+  return one.message.m < other.message.m
+    ? blameOneLeader(one, other, events)
+    : blameOneLeader(other, one, events);
 }
 
 /** Blames the leader that had no majority, or else the second one. */

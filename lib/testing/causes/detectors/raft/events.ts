@@ -1,5 +1,6 @@
 /** The events of Raft, as the messages of a run show them. */
 import type { TracedMessage } from "../../messages/message.ts";
+import type { MessageTable } from "../../messages/table.ts";
 
 /** The place of an entry in a log. */
 export interface Position {
@@ -67,6 +68,12 @@ export interface RaftEvents {
   transfers: readonly TracedMessage[];
   /** Whether the elections and all entries look like those of Raft's paper. */
   hasReadableLogs: boolean;
+}
+
+/** The events of a run, and its messages and faults. */
+export interface RaftRun {
+  events: RaftEvents;
+  table: MessageTable;
 }
 
 /** Returns the index of an append's last entry, or else its previous index. */

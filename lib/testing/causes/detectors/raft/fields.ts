@@ -33,6 +33,12 @@ const ID = /ids?$|^(inreplyto|from|to|src|dest|sender|candidate)$/;
 const POSITION = /^(prev|previous|last)(log|entry)?(id)?$/;
 /** Matches the initial of the sender's role, as in `cTerm` for a candidate's term. */
 const ROLE_PREFIX = /^[cflv](?=[A-Z_])/;
+/** The roles of the fields that a request for votes or an append doesn't need. */
+const EXTRA_ROLES: ReadonlySet<Meaning["role"]> = new Set([
+  "other",
+  "id",
+  "index",
+]);
 /** The number of objects in which the fields may be wrapped. */
 const MAX_DEPTH = 3;
 
@@ -43,6 +49,11 @@ export interface Fields {
   known: Partial<Record<FieldName, unknown>>;
   /** The remaining fields, except for ids. */
   others: Map<string, unknown>;
+  /**
+   * The fields that a request of Raft doesn't need, including ids. A name starts
+   * with one dot for each wrapper.
+   */
+  extras: [name: string, value: unknown][];
 }
 
 /** A message between nodes, with its fields. */
@@ -62,12 +73,21 @@ export class FieldReader {
 
   /** Returns the fields of an object, including those in wrappers such as `args`. */
   read(object: object, prefix = "", depth = 0): Fields {
-    const fields: Fields = { tags: [], known: {}, others: new Map() };
+    const fields: Fields = {
+      tags: [],
+      known: {},
+      others: new Map(),
+      extras: [],
+    };
     for (const [name, value] of Object.entries(object)) {
       const { plain, role } = this.#meaningOf(prefix + name);
       const inner = this.#unwrap(plain, value, depth);
-      if (inner) addInnerFields(fields, plain, inner);
-      else if (role === "tag") fields.tags.push(JSON.stringify(value));
+      if (inner) {
+        addInnerFields(fields, plain, inner);
+        continue;
+      }
+      if (EXTRA_ROLES.has(role)) fields.extras.push([name, value]);
+      if (role === "tag") fields.tags.push(JSON.stringify(value));
       else if (role === "other") fields.others.set(plain, value);
       else if (role !== "id") fields.known[role] = value;
     }
@@ -111,6 +131,9 @@ function addInnerFields(outer: Fields, wrapper: string, inner: Fields): void {
   if (!POSITION.test(wrapper)) outer.tags.push(wrapper, ...inner.tags);
   outer.known = { ...inner.known, ...outer.known };
   for (const [name, value] of inner.others) outer.others.set(name, value);
+  for (const [name, value] of inner.extras) {
+    outer.extras.push([`.${name}`, value]);
+  }
 }
 
 /** Returns a value if it is an integer. */

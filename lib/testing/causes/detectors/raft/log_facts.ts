@@ -1,22 +1,32 @@
 /** Collects all that is known about the logs of a run. */
-import type { MessageTable } from "../../messages/table.ts";
 import { Deliveries } from "./deliveries.ts";
-import type { RaftEvents } from "./events.ts";
+import { listSplitTerms } from "./election_rules.ts";
+import type { Acceptance, RaftRun } from "./events.ts";
 import { type LeaderLogs, readLeaderLogs } from "./leader_logs.ts";
+import { listMismatches } from "./mismatches.ts";
 
 /** The leaders' logs, and the entries that have reached each node. */
-export interface LogFacts extends LeaderLogs {
-  events: RaftEvents;
+export interface LogFacts extends RaftRun, LeaderLogs {
   deliveries: Deliveries;
-  table: MessageTable;
+  /** The terms that have more than one leader. */
+  splitTerms: ReadonlySet<number>;
+  /** The acceptances whose senders can't have had the previous entry. */
+  mismatches: readonly Acceptance[];
 }
 
 /** Returns the facts about a run's logs, or `undefined` if they are in doubt. */
 export function collectLogFacts(
-  events: RaftEvents,
-  table: MessageTable,
+  { events, table }: RaftRun,
 ): LogFacts | undefined {
-  if (!events.hasReadableLogs) return undefined;
-  const logs = readLeaderLogs(events, table);
-  return logs && { ...logs, events, table, deliveries: new Deliveries(events) };
+  const logs = events.hasReadableLogs && readLeaderLogs(events, table);
+  if (!logs) return undefined;
+  const deliveries = new Deliveries(events);
+  return {
+    ...logs,
+    events,
+    table,
+    deliveries,
+    splitTerms: listSplitTerms(events),
+    mismatches: listMismatches(events, logs, deliveries),
+  };
 }

@@ -4,7 +4,8 @@ import { getOrInsert } from "../../../../util/get_or_insert.ts";
 import type { TracedMessage } from "../../messages/message.ts";
 import type { LostEntry } from "../cause.ts";
 import type { Acceptance, Append, Entry } from "./events.ts";
-import type { LeaderLog, LeaderLogs, ShownEntry } from "./leader_logs.ts";
+import type { LeaderLog, ShownEntry } from "./leader_logs.ts";
+import type { LogFacts } from "./log_facts.ts";
 
 /** An entry, and the first append in which a leader has called it committed. */
 export interface Commit {
@@ -33,11 +34,15 @@ export function lastMessageOf({ proof, commit }: Loss): TracedMessage {
   return proof.m > commit.append.message.m ? proof : commit.append.message;
 }
 
-/** Finds the first loss of a committed entry. */
-export function findFirstLoss(
-  { logs, commitOffset }: LeaderLogs,
-  acceptances: readonly Acceptance[],
-): Loss | undefined {
+/**
+ * Returns the losses of committed entries, in the order in which they are complete.
+ *
+ * @param isWatched Selects the entries of a leader whose commits count.
+ */
+export function listLosses(
+  { logs, commitOffset, events }: LogFacts,
+  isWatched: (entry: Entry, log: LeaderLog) => boolean = () => true,
+): Loss[] {
   const commits: Commits = { byIndex: new Map(), highest: undefined };
   const knowsEnds = logs.every(endsAsClaimed);
   const losses: Loss[] = [];
@@ -47,10 +52,13 @@ export function findFirstLoss(
     for (const loss of [...shortLog, ...conflicts]) {
       if (isAfterCommitter(loss)) losses.push(loss);
     }
-    addCommits(commits, log, commitOffset);
+    const watched = [...log.entries.values()].filter((entry) =>
+      isWatched(entry, log)
+    );
+    addCommits(commits, log, watched, commitOffset);
   }
-  losses.push(...findOverwrite(acceptances, commits));
-  return losses.sort((a, b) => lastMessageOf(a).m - lastMessageOf(b).m)[0];
+  losses.push(...findOverwrite(events.acceptances, commits));
+  return losses.sort((a, b) => lastMessageOf(a).m - lastMessageOf(b).m);
 }
 
 /** Terms may start again after a restart, so a lower term need not be an earlier one. */
@@ -59,8 +67,13 @@ function isAfterCommitter({ commit, append }: Loss): boolean {
     commit.log.takeover.message.m < append.message.m;
 }
 
-function addCommits(commits: Commits, log: LeaderLog, offset: number): void {
-  const entries = [...log.entries.values()].sort((a, b) => a.index - b.index);
+function addCommits(
+  commits: Commits,
+  log: LeaderLog,
+  watched: readonly Entry[],
+  offset: number,
+): void {
+  const entries = watched.toSorted((a, b) => a.index - b.index);
   let next = 0;
   for (const append of log.appends) {
     const commitIndex = (append.commit ?? -Infinity) - offset;
@@ -87,11 +100,12 @@ function endsAsClaimed(log: LeaderLog): boolean {
 }
 
 /** Finds a committed entry beyond the end of a new leader's log. */
-function findShortLog(log: LeaderLog, { byIndex, highest }: Commits): Loss[] {
+function findShortLog(log: LeaderLog, { byIndex }: Commits): Loss[] {
   const { candidacy, takeover: append } = log;
-  if (candidacy?.lastIndex === undefined) return [];
-  const commit = byIndex.get(candidacy.lastIndex + 1) ?? highest;
-  if (!commit || commit.entry.index <= candidacy.lastIndex) return [];
+  const lastIndex = candidacy?.lastIndex ?? Infinity;
+  const beyond = [...byIndex.keys()].filter((index) => index > lastIndex);
+  const commit = byIndex.get(beyond.reduce((a, b) => Math.min(a, b), Infinity));
+  if (commit === undefined) return [];
   // The leader may have fetched the entry after its election.
   const own = log.entries.get(commit.entry.index);
   if (own && isSameEntry(own, commit.entry)) return [];
@@ -141,11 +155,12 @@ function findOverwrite(
 }
 
 /** Some leaders give the entries that they inherit their own term. That loses no command. */
-function isSameEntry(a: Entry, b: Entry): boolean {
+export function isSameEntry(a: Entry, b: Entry): boolean {
   return a.term === b.term || commandOf(a) === commandOf(b);
 }
 
-function commandOf({ content, term }: Entry): string {
+/** Returns an entry without its term, as canonical JSON. */
+export function commandOf({ content, term }: Entry): string {
   const isTerm = (name: string, value: unknown) =>
     value === term && (Array.isArray(content) || /term/i.test(name));
   const fields = Object.entries(content ?? {});

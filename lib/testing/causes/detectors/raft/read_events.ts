@@ -5,6 +5,7 @@ import { isCollection } from "../../messages/relevance.ts";
 import type { MessageTable } from "../../messages/table.ts";
 import type { Append, Entry, RaftEvents } from "./events.ts";
 import { asInteger, FieldReader, isSet, type ReadMessage } from "./fields.ts";
+import { mayHaveSeveralGroups } from "./groups.ts";
 import { type MessageKinds, sortByKind } from "./message_kinds.ts";
 import { readAcceptances } from "./read_acceptances.ts";
 import { readVotes } from "./read_votes.ts";
@@ -15,15 +16,20 @@ export function readEvents(table: MessageTable): RaftEvents | undefined {
   const messages = table.internal.filter(isBetweenNodes)
     .map((message) => ({ message, ...reader.read(message.body) }));
   const kinds = sortByKind(messages);
-  if (!hasPlainTerms(kinds) || !isOneGroup(kinds, table)) return undefined;
+  if (!hasPlainTerms(kinds) || !hasPlainMembers(kinds, table)) return undefined;
 
   const read = kinds.append.map((append) => readAppend(append, reader));
   const appends = read.map(({ append }) => append);
+  const elections = readVotes(kinds, appends, table);
+  if (mayHaveSeveralGroups(kinds, elections.candidacies, table)) {
+    return undefined;
+  }
+
   const ends = [...kinds.voteRequest, ...kinds.append]
     .flatMap(({ message }) => [message.src, message.dest]);
   return {
     nodeCount: new Set(ends).size,
-    ...readVotes(kinds, appends, table),
+    ...elections,
     appends,
     ...readAcceptances(kinds.appendReply, appends, table),
     transfers: kinds.transfer.map(({ message }) => message),
@@ -39,8 +45,8 @@ function hasPlainTerms({ voteRequest, append }: MessageKinds): boolean {
   );
 }
 
-/** Whether there is one log, and each node speaks only for itself, as one member. */
-function isOneGroup(kinds: MessageKinds, table: MessageTable): boolean {
+/** Whether no field is named after several groups, and each node speaks only for itself, as one member. */
+function hasPlainMembers(kinds: MessageKinds, table: MessageTable): boolean {
   const { voteRequest, append } = kinds;
   if (append.length === 0) return false;
   const requests = [...voteRequest, ...append];

@@ -133,7 +133,8 @@ function selectBindingRound(
   return isBinding ? lastRound : [];
 }
 
-function isCalledPreVote(request: ReadMessage): boolean {
+/** Whether the type or a flag of a request calls it a pre-vote. */
+export function isCalledPreVote(request: ReadMessage): boolean {
   return PRE_VOTE.test(typeOf(request)) ||
     [...request.others].some(([name, value]) =>
       PRE_VOTE.test(name) && value === true

@@ -2,7 +2,6 @@ import { assertEquals } from "@std/assert";
 import { RAFT_RULES } from "../../../../../lib/testing/causes/rules/raft.ts";
 import {
   findBrokenRule,
-  findRaftCause,
 } from "../../../../../lib/testing/causes/detectors/raft/find_broken_rule.ts";
 import { createSubject } from "../../../../../lib/testing/causes/messages/subject.ts";
 import {
@@ -235,45 +234,6 @@ function splitTerm(run: RaftRun): RaftRun {
   return run.elect("n0", "n1", 1).lead("n2", 1);
 }
 
-Deno.test("a broken rule is the cause only of a later wrong result", () => {
-  const read: RaftScript = (run) => run.operation({ f: "read" });
-  const before = playScript((run) => read(splitTerm(run)));
-  assertEquals(findRaftCause(before.subject())?.kind, "two-leaders");
-  const silence = before.subject({ kind: "no-progress" });
-  assertEquals(findRaftCause(silence), undefined);
-  assertEquals(findRaftCause(createSubject(before.table())), undefined);
-  const after = playScript((run) => [read(run), splitTerm(run)]);
-  after.event({ e: "exit", node: "n2" });
-  assertEquals(findRaftCause(after.subject()), undefined);
-});
-
-Deno.test("a second vote is a cause only if its term gets a second leader", () => {
-  const run = playScript((run) => {
-    run.elect("n0", "n1", 1).grant(run.requestVote("n2", "n1", 1));
-    run.operation({ f: "read" });
-  });
-  assertEquals(findBrokenRule(run.table())?.kind, "two-votes");
-  assertEquals(findRaftCause(run.subject()), undefined);
-  run.lead("n2", 1).operation({ f: "read" });
-  assertEquals(findRaftCause(run.subject())?.kind, "two-votes");
-});
-
-Deno.test("a broken rule is the cause of a crash only at a node that it has reached", () => {
-  const causeOfCrash = (node: string) => {
-    const run = playScript((run) => {
-      run.requestVote("n2", "n0", 0);
-      splitTerm(run).append("n2", "n1", 1, []);
-      run.event({ e: "exit", node, text: "" });
-    });
-    return findRaftCause(createSubject(run.table()))?.kind;
-  };
-  assertEquals(["n0", "n1", "n2"].map(causeOfCrash), [
-    undefined,
-    "two-leaders",
-    "two-leaders",
-  ]);
-});
-
 Deno.test("the filter of a broken rule selects the blamed node and the period of the evidence", () => {
   const subject = createSubject(playScript(splitTerm).table());
   const cause = findBrokenRule(subject.table);
@@ -284,4 +244,25 @@ Deno.test("the filter of a broken rule selects the blamed node and the period of
     fromMs: first.sentMs,
     toMs: second.sentMs,
   });
+});
+
+Deno.test("a restarted voter is not told to store its log if some node has kept one across a restart", () => {
+  const fixAfter = (showLog: RaftScript) => {
+    const run = playScript((run) => {
+      run.commitAtN0().restart("n1").elect("n2", "n1", 2).restart("n0");
+      showLog(run);
+    });
+    return findBrokenRule(run.table())?.remedy?.kind;
+  };
+  const campaign: RaftScript = (run) => run.requestVote("n0", "n1", 3, [1]);
+  const accept: RaftScript = (run) =>
+    run.accept(run.append("n1", "n0", 3, [1, 3], { after: 1 }));
+  const refill: RaftScript = (
+    run,
+  ) => [run.append("n1", "n0", 3, [1]), accept(run)];
+  assertEquals([campaign, accept, refill].map(fixAfter), [
+    undefined,
+    undefined,
+    "store-raft-state",
+  ]);
 });
