@@ -40,6 +40,8 @@ function checkRandomRun(
   mistake?: Mistake,
 ): RaftCause | undefined {
   const variant = drawVariant(new Random(runSeed, "variant"));
+  // A mistake just after a restart may look like a missing disk.
+  if (mistake) variant.hasRestarts = false;
   return findBrokenRule(playRaft(runSeed, variant, spelling, mistake));
 }
 
