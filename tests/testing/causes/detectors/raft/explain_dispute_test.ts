@@ -324,3 +324,13 @@ Deno.test("a leader is the cause if it has shown an abandoned write in place of 
   }, { operations: [2, 1] });
   assertEquals(cause, "lacks-entry 1 at n2");
 });
+
+Deno.test("a second vote in another term doesn't explain two leaders", () => {
+  const cause = causeOf((run) => {
+    run.elect("n0", "n1", 1).grant(run.requestVote("n2", "n1", 1));
+    commitWrite(run.elect("n0", "n1", 2), "n0", "n1", [2]);
+    run.lead("n2", 2).read("n2");
+    run.lead("n2", 2);
+  });
+  assertEquals(cause, "two-leaders at n2");
+});

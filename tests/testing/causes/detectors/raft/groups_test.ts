@@ -172,3 +172,11 @@ Deno.test("groups without common nodes break no rule", () => {
   });
   assertEquals(tell(findBrokenRule(run.table())), undefined);
 });
+
+Deno.test("a group with a fixed leader breaks no rule beside one that elects its leader", () => {
+  const misread = listMisread(
+    (run) => run.lead("n1", 1),
+    (run) => run.wait(5).elect("n0", "n2", 1),
+  );
+  assertEquals(misread, []);
+});
