@@ -32,11 +32,14 @@ export class Timeline {
   /** The messages by number, which is also the order in which they were sent. */
   readonly messages: ShownMessage[] = [];
   readonly #faults: TimedFault[] = [];
+  /** The messages that have neither arrived nor been lost. */
+  readonly #inFlight = new Set<ShownMessage>();
   /** Bounds how far back `flyingAt` must look. */
   #longestFlightMs = MIN_FLIGHT_MS;
 
   constructor(trace: readonly string[]) {
     for (const line of trace) this.#add(JSON.parse(line));
+    for (const message of this.#inFlight) this.#holdUntilEnd(message);
   }
 
   #add(event: TraceEvent): void {
@@ -57,7 +60,7 @@ export class Timeline {
 
   #recordSend({ t, m, src, dest, body }: TraceEvent): void {
     if (m === undefined || !src || !dest || !body) return;
-    this.messages[m] = {
+    const message: ShownMessage = {
       m,
       src,
       dest,
@@ -69,11 +72,14 @@ export class Timeline {
       error: classifyError(body),
       term: termOf(body),
     };
+    this.messages[m] = message;
+    this.#inFlight.add(message);
   }
 
   #recordArrival(event: TraceEvent): void {
     const message = this.#findMessage(event);
     if (message === undefined) return;
+    this.#inFlight.delete(message);
     message.arrivesMs = Math.max(event.t, message.arrivesMs);
     message.untilMs = message.arrivesMs;
     const flightMs = message.arrivesMs - message.sentMs;
@@ -82,9 +88,19 @@ export class Timeline {
 
   #recordLoss(event: TraceEvent): void {
     const message = this.#findMessage(event);
+    if (message === undefined) return;
+    this.#inFlight.delete(message);
     // Double the flight time but keep `untilMs`, so that the message vanishes
     // halfway.
-    if (message) message.arrivesMs += MIN_FLIGHT_MS;
+    message.arrivesMs += MIN_FLIGHT_MS;
+  }
+
+  /** Lets a message that never arrives get only halfway by the end. */
+  #holdUntilEnd(message: ShownMessage): void {
+    const endMs = (this.times.at(-1) ?? 0) + MIN_FLIGHT_MS;
+    message.arrivesMs = endMs + (endMs - message.sentMs);
+    message.untilMs = Infinity;
+    this.#longestFlightMs = Infinity;
   }
 
   #recordFault(event: TraceEvent): void {

@@ -1,5 +1,6 @@
 /** The outputs show the marked messages, no problem is printed twice, and advice fits the node's language. */
 import { extname } from "node:path";
+import { isBetweenNodes } from "./claims/queries.ts";
 import type { Run } from "./claims/run.ts";
 import type { StoredMessage, StoredRun } from "./stored_run.ts";
 
@@ -21,6 +22,8 @@ export function falseEvidence(run: StoredRun, described: Run): string[] {
   return [
     ...falseRows(run, described),
     ...missingRows(run, described),
+    ...hiddenDelays(described),
+    ...hiddenFaults(described),
     ...falseSource(run, described),
     ...repetitions(run).map((text) => `printed twice: ${text}`),
     ...Object.entries(LANGUAGES)
@@ -81,6 +84,34 @@ function missingRows(
     .map(({ src, dest, body }) => `${src} → ${dest} ${body.type}`)
     .filter((row) => !printed.replace(/ +/g, " ").includes(row))
     .map((row) => `the timeline lacks "${row}"`);
+}
+
+/** A message that takes a second, or never arrives, says so. */
+function hiddenDelays({ story }: Run): string[] {
+  return story.arrows
+    .filter(({ atMs, arrivedMs = Infinity }) => arrivedMs - atMs >= 1000)
+    .filter(({ isLost, precedesCrash }) => !isLost && !precedesCrash)
+    .filter(({ labels }) => !labels.some(({ kind }) => kind === "delayed"))
+    .map(({ m }) => `message ${m} seems to arrive at once`);
+}
+
+/** If the nodes talk to each other, each fault between a timeline's first and last message has a row, or is counted in one. */
+function hiddenFaults(
+  { story: { arrows, periods }, events, messages }: Run,
+): string[] {
+  if (!messages.some(isBetweenNodes)) return [];
+  const [fromMs = 0, untilMs = 0] = [arrows[0]?.atMs, arrows.at(-1)?.atMs];
+  const rows = periods.filter(({ kind }) => kind === "fault");
+  return events.filter((event) => event.e === "fault").filter(
+    ({ t, until }) => {
+      const startMs = Math.max(t, fromMs);
+      const endMs = Math.min(until ?? Infinity, untilMs);
+      return startMs < endMs &&
+        !rows.some((row) =>
+          row.fromMs <= startMs && endMs <= (row.end?.atMs ?? Infinity)
+        );
+    },
+  ).map(({ t }) => `the timeline hides the fault at ${t} ms`);
 }
 
 /** Gyre quotes lines as they are, and says why it quotes none. */

@@ -75,6 +75,9 @@ export type FindingKind =
  * problem's `operations` has the wrong reply. Later versions may add more kinds.
  * - `lost-value`: it found no value, although the second had written or read one.
  * - `stale-value`: it found a value that is older than the second operation's.
+ * - `revived-value`: it found a value that the second had replaced. The third is the
+ *   write of that value, which had taken effect when the fourth found the value.
+ *   If the second found it, there is no such fourth.
  * - `refused-cas`: it is a `cas` that was refused, although the key still had the
  *   expected value from the second operation.
  * - `refused-write`: it found a value that only refused writes had, such as the second.
@@ -86,6 +89,7 @@ export type FindingKind =
 export type ProofKind =
   | "lost-value"
   | "stale-value"
+  | "revived-value"
   | "refused-cas"
   | "refused-write"
   | "unwritten-value"

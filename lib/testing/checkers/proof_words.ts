@@ -58,6 +58,19 @@ function buildSentence(
         describeReply(other, key),
         describeUse(wrong, `a later ${wrong.f}`, `the older value ${value}`),
       );
+    case "revived-value": {
+      const sighting = findSighting(conflict.operations);
+      const earlier = sighting === other
+        ? []
+        : [...timed(describeReply(sighting, key), sighting), ", and then "];
+      return [
+        ...earlier,
+        ...contrast(
+          describeReply(other, key),
+          describeUse(wrong, `a later ${wrong.f}`, `${value} again`),
+        ),
+      ];
+    }
     case "refused-cas":
       return contrast(
         describeReply(other, key),
@@ -93,6 +106,16 @@ function buildSentence(
       );
     }
   }
+}
+
+/** Returns the operation that found a revived value before it was replaced. */
+export function findSighting(
+  [wrong, witness = wrong, _source, fourth]: ProvenConflict["operations"],
+): HistoryEntry {
+  const value = canonical(valueBefore(wrong));
+  const hasFound = witness.f === "cas" &&
+    canonical(valueBefore(witness)) === value;
+  return hasFound ? witness : fourth ?? witness;
 }
 
 /** Example: "n1 acknowledged the write of 3 to key 7". */

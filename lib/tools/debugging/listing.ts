@@ -11,6 +11,7 @@ import {
   describeFate,
   faultText,
   gotText,
+  isSlow,
   rejectionText,
   sentText,
 } from "../diagnosis/words/event_words.ts";
@@ -139,7 +140,7 @@ export class Listing {
     if (showsArrival) {
       this.#queueArrivals(
         message,
-        linked.label + gotText(message) + annotation,
+        linked.label + gotText(message) + describeAge(message) + annotation,
       );
     }
     // The arrival replaces the sending, unless the filter follows both nodes.
@@ -182,4 +183,12 @@ function describeDelivery(
   if (arrivedMs === undefined) return fateText || ", never arrived";
   if (arrivedMs - t < MIN_SHOWN_DELAY_MS) return fateText;
   return `${fateText}, arrived at ${formatPreciseSeconds(arrivedMs)}`;
+}
+
+/** Says when a slow message was sent. For other messages, it returns "". */
+function describeAge(
+  { t, arrived: [arrivedMs = t] }: StoredMessage & { t: number },
+): string {
+  if (!isSlow({ sentMs: t, arrivedMs })) return "";
+  return `, sent at ${formatPreciseSeconds(t)}`;
 }

@@ -29,7 +29,7 @@ import {
 import { listProblems } from "./analysis/problems.ts";
 import type { Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
-import { MAX_OPERATIONS } from "./selection.ts";
+import { maxOperationsOf } from "./selection.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
 
 /** The maximum number of a cause's messages that a replay marks. */
@@ -49,7 +49,7 @@ export function assignBlame(
   const found = findBlame(run, summary);
   if (!found) return { filter: filterByLimits(summary) };
   const { filter: ownFilter, ...blame } = found;
-  const filter = ownFilter ?? filterByBlame(blame, run.result);
+  const filter = ownFilter ?? filterByBlame(blame, run);
   const isRace = STACK_RULES.some((rule) => rule.isRace?.(run, blame));
   return { blame: isRace ? { ...blame, isRace } : blame, filter };
 }
@@ -190,9 +190,10 @@ function findNodeInSetUp(
 /** Returns a filter for the blamed operations, or else for the blamed node. */
 function filterByBlame(
   blame: Blame,
-  { history, rejections }: TestResult,
+  run: Case,
 ): Conditions {
-  const shown = blame.operations.slice(0, MAX_OPERATIONS);
+  const { history, rejections } = run.result;
+  const shown = blame.operations.slice(0, maxOperationsOf(run));
   const operations = shown.sort((a, b) => a - b);
   const entries = lookUpOperations(history, operations);
   if (!isNonEmpty(entries)) return { ends: [blame.node] };

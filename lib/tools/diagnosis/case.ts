@@ -15,14 +15,12 @@ import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import { findExit } from "./analysis/node_error.ts";
 import { listProblems } from "./analysis/problems.ts";
+import { selectFailed } from "./contradiction.ts";
 import { isReplicated } from "./replication.ts";
 import { findOwners, type Owners } from "./owners.ts";
 import { findProgramCauses } from "./program_causes.ts";
 import { markCopies } from "./trail/copies.ts";
 import { followTrail, NO_TRAIL, type Trail } from "./trail/trail.ts";
-
-/** The largest number of a problem's operations that are examined. */
-const MAX_FAILED = 3;
 
 /**
  * A test of a program or a simulation. Its problem is its first wrong output, or
@@ -58,8 +56,7 @@ export function buildCase(result: TestResult): Case {
   const main = hasCrashOrWrongOutput ? undefined : findMainCause(causes);
 
   const problem = findFirstProblem(result);
-  const indices = problem.operations?.slice(0, MAX_FAILED);
-  const operations = lookUpOperations(history, indices);
+  const operations = lookUpOperations(history, selectFailed(problem));
   const run = { ...subject, problem, operations };
 
   const isExplained = hasCrashOrWrongOutput ||

@@ -22,7 +22,7 @@ import { mistakeHints, replicationNotes, riskHints } from "./hints.ts";
 import { markFailure, slowestMarks } from "./marks.ts";
 import { failureNotes, raftHints } from "./notes.ts";
 import { hasLeaders } from "./replication.ts";
-import { type BlamedCase, MAX_OPERATIONS } from "./selection.ts";
+import { type BlamedCase, maxOperationsOf } from "./selection.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
 import type { RunProgram } from "./story/story.ts";
 import { findSymptoms, type Symptoms } from "./symptoms.ts";
@@ -215,7 +215,7 @@ function toBlamedCase(
   const affected = cause?.operations ?? [];
   const operations = [stuckRequest, ...run.operations, ...affected]
     .filter((operation) => operation !== undefined);
-  const involved = [...new Set(operations)].slice(0, MAX_OPERATIONS);
+  const involved = [...new Set(operations)].slice(0, maxOperationsOf(run));
   return { ...run, cause, blame, involved };
 }
 

@@ -13,6 +13,7 @@ import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import { REACTION_MS } from "../../testing/causes/messages/timing.ts";
 import type { Mark } from "../../testing/causes/pointers.ts";
 import type { TestResult } from "../runner/result.ts";
+import { isContradiction } from "./contradiction.ts";
 
 /** A run, and the copies of the write that its wrong reply contradicts. */
 interface Replication {
@@ -34,8 +35,7 @@ export function isReplicated(
 
 /** Whether replicating nodes gave replies that contradict each other. */
 export function isReplicatedConflict(run: Replication & Subject): boolean {
-  const { kind } = run.problem;
-  return (kind === "not-linearizable" || kind === "cycle") && isReplicated(run);
+  return isContradiction(run.problem) && isReplicated(run);
 }
 
 /**

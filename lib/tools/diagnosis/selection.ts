@@ -21,6 +21,7 @@ import type { Blame, Mark } from "../../testing/causes/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { SentBy } from "./analysis/source_lines.ts";
 import { type Case, isFlood } from "./case.ts";
+import { isContradiction } from "./contradiction.ts";
 import { isHeartbeatOrAnswer, isReplicated } from "./replication.ts";
 import {
   findErrorMoment,
@@ -34,12 +35,14 @@ import { listOwnedCalls } from "./owners.ts";
 
 /** The number of messages that fit on a laptop's screen. */
 const MAX_MESSAGES = 14;
+/** The messages of a contradiction take at most this much of that room, so that its cause still fits. */
+const MAX_REQUIRED_SHARE = 6;
 /** This many of a cause's messages are chosen before the failed operations. */
 const LEADING_EVIDENCE = 2;
 /** The number of nodes and services that fit side by side. */
 const MAX_LANES = 5;
-/** The largest number of operations that are shown for a failure. */
-export const MAX_OPERATIONS = 4;
+/** The largest number of operations that are shown for a failure, unless a contradiction has more. */
+const MAX_OPERATIONS = 4;
 /** The largest number of lost messages that a shrunken run shows by themselves. */
 const MAX_LOSSES = 4;
 /** Each operation takes at least one message, so no later one could fit on the screen. */
@@ -63,27 +66,35 @@ interface Candidates {
   evidence: readonly Mark[];
 }
 
+/** Returns the largest number of operations to show. All of the problem's own must fit. */
+export function maxOperationsOf({ operations }: Case): number {
+  return Math.max(MAX_OPERATIONS, operations.length);
+}
+
 /** Returns the numbers of the most important messages that fit on a screen. */
 export function chooseMessages(
   run: BlamedCase,
   candidates: Candidates,
   copiesOf: CopyLookup,
 ): Set<number> {
-  const { result, table, blame } = run;
-  if (isReplicated(run)) {
-    return takeFitting(replicationGroups(run, candidates), table, copiesOf);
-  }
+  const { result, table, blame, problem, operations } = run;
+  const required = isContradiction(problem)
+    ? operations.flatMap((entry) => clientExchange(entry, table))
+    : [];
+  const take = (groups: readonly Group[]) =>
+    takeFitting(required, groups, table, copiesOf);
+  if (isReplicated(run)) return take(replicationGroups(run, candidates));
   const groups = failureGroups(run, candidates);
   const isShrunken = result.isShort && result.outcome !== "valid";
   if (isShrunken) {
     // The last messages of the blamed node would be noise too, so there is no fallback.
-    if (isMostlyNoise(run)) return takeFitting(groups, table, copiesOf);
+    if (isMostlyNoise(run)) return take(groups);
     groups.push(...shrunkenGroups(run, candidates));
   }
-  const chosen = takeFitting(groups, table, copiesOf);
+  const chosen = take(groups);
   if (chosen.size > 0) return chosen;
   const fallback = lastMessagesBefore(blame, run).map(alone);
-  return takeFitting(fallback, table, copiesOf);
+  return take(fallback);
 }
 
 /**
@@ -108,32 +119,38 @@ function withoutFinal(history: readonly HistoryEntry[]): HistoryEntry[] {
   return history.filter(({ final }) => !final);
 }
 
-/** Takes each group that fits beside the earlier ones. One lost message stands for its copies. */
+/**
+ * Takes the required messages, and then each group that fits beside the earlier
+ * ones. One lost message stands for its copies.
+ */
 function takeFitting(
+  required: Group,
   groups: readonly Group[],
   table: MessageTable,
   copiesOf: CopyLookup,
 ): Set<number> {
-  let chosen = new Set<number>();
+  const maxMessages = MAX_MESSAGES +
+    Math.max(0, required.length - MAX_REQUIRED_SHARE);
+  const maxLanes = Math.max(MAX_LANES, countLanes(required, table));
+  let chosen = new Set(required);
   for (const group of groups) {
     const extended = new Set(chosen);
     for (const m of group) {
-      if (extended.size > MAX_MESSAGES) break;
+      if (extended.size > maxMessages) break;
       const isShown = copiesOf(m).some((copy) => extended.has(copy));
       if (!isShown) extended.add(m);
     }
-    if (fitsOnScreen(extended, table)) chosen = extended;
+    const fits = extended.size <= maxMessages &&
+      countLanes([...extended], table) <= maxLanes;
+    if (fits) chosen = extended;
   }
   return chosen;
 }
 
-function fitsOnScreen(
-  numbers: ReadonlySet<number>,
-  table: MessageTable,
-): boolean {
-  const messages = [...numbers].map((m) => messageAt(table, m));
-  const lanes = listParticipants(messages).filter((id) => !isClient(id));
-  return messages.length <= MAX_MESSAGES && lanes.length <= MAX_LANES;
+/** Counts the nodes and services that send or receive some messages. */
+function countLanes(numbers: Group, table: MessageTable): number {
+  const messages = numbers.map((m) => messageAt(table, m));
+  return listParticipants(messages).filter((id) => !isClient(id)).length;
 }
 
 /**

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The first write has an unknown outcome, so no three operations prove the bug.
+// The first write has an unknown outcome, so only an earlier read shows that it had taken effect.
 // $ gyre test -w lin-kv --node-count 1 --concurrency 2n --time-limit 1 --rate 100
 const node = require("./node.cjs");
 

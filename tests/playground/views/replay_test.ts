@@ -248,6 +248,19 @@ Deno.test("recording: a lost message vanishes halfway, and only the next frame r
   assertEquals((await session.message(0))?.fate, "lost");
 });
 
+Deno.test("recording: a message that never arrives is still on its way at the end", async () => {
+  const session = record([
+    send(10, 0, "n0", "n1", TELL),
+    send(5000, 1, "n1", "n0", TELL),
+    { t: 5000, e: "recv", m: 1 },
+  ]);
+  const { flying, nowMs } = await session.seek({ atMs: Infinity });
+  assertEquals(flying.map(({ m, arrivesMs }) => [m, arrivesMs > nowMs]), [[
+    0,
+    true,
+  ]]);
+});
+
 Deno.test("recording: a fault lasts from its start until its own healing, or for good", async () => {
   const fault = (
     kind: "pause" | "kill",
@@ -276,6 +289,7 @@ Deno.test("recording: a fault lasts from its start until its own healing, or for
 Deno.test("recording: the clients of a node share a box, which is named after the latest one", async () => {
   const session = record([
     send(10, 0, "c7", "n0", TELL),
+    { t: 10, e: "recv", m: 0 },
     send(100, 1, "c8", "n0", TELL),
     send(100, 2, "n0", "c8", { type: "tell_ok", in_reply_to: 1 }),
     send(200, 3, "c8", "n1", TELL),

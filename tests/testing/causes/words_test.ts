@@ -27,11 +27,11 @@ const CASES: [cause: object, sentence: string][] = [
   ],
   [
     conflict(WRITE, { f: "read", key: 1, status: "fail", error: "20" }),
-    "n0 refused a read with error 20 for key 1 at 2 ms, but the write of 3 at n1 had completed before",
+    "n0 refused a read with error 20 for key 1 at 2 ms, which fits no order of 1 other operation on that key",
   ],
   [
     conflict({ ...WRITE, completedAt: 2 }, { f: "read", key: 1, result: 4 }),
-    "n0 read 4 for key 1 at 2 ms, which fits no order of the concurrent operations, such as the write of 3 at n1",
+    "n0 read 4 for key 1 at 2 ms, which fits no order of 1 other operation on that key",
   ],
 ];
 

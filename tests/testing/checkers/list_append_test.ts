@@ -169,9 +169,23 @@ Deno.test("lists: a cycle explains each kind of dependency", () => {
     "G-single-item: cycle, operations [2,0,1], keys [8,7]",
     `operations 2, 0 and 1 fit no order, as each must come before the next:
 operation 2 (n0) read key 8 without the 1 of operation 0;
-operation 0 (n0) appended 1 to key 7, followed by the 2 of operation 1;
+operation 0 (n0) appended 1 to key 7, followed by the 2 of operation 1, as the read of operation 2 shows;
 operation 1 (n0) appended 2 to key 7, read by operation 2`,
   );
+});
+
+Deno.test("lists: a cycle of appends names the reads that show their order", () => {
+  const steps = [
+    txn([append(7, 1), append(8, 1)]),
+    txn([append(7, 2), append(8, 2)]),
+    txn([r(7, [])]),
+    txn([r(7, [1, 2])]),
+    txn([r(8, [2, 1])]),
+  ];
+  const cycle = check("serializable", ...steps).find(({ kind }) =>
+    kind === "cycle"
+  );
+  assertEquals(cycle?.operations?.toSorted(), [0, 1, 3, 4]);
 });
 
 Deno.test("lists: a transaction may read between its own appends", () => {

@@ -1,7 +1,8 @@
 /** Rules that describe client operations with a missing or wrong reply. */
 import { lastItem } from "../../../util/non_empty.ts";
+import { plural } from "../../../util/plural.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
-import { describeProof } from "../../checkers/proof_words.ts";
+import { describeProof, findSighting } from "../../checkers/proof_words.ts";
 import { collectFacts, type OperationFacts } from "../detectors/facts.ts";
 import {
   explainMissingReply,
@@ -96,7 +97,8 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
     ...OBSERVATION_DEFAULTS,
     find: collectFacts,
     describe: describeConflict,
-    repeatsProblem: ({ proven }) => proven !== undefined,
+    repeatsProblem: ({ proven }) =>
+      proven !== undefined && proven.proof !== "revived-value",
     drawsOperations: true,
   },
   "same-id": {
@@ -179,24 +181,33 @@ function describeDuplicateId(
   return sentences.reduce((later, earlier) => say`${earlier}. ${later}`);
 }
 
-/** Describes a register operation and the operation that it contradicts, if any. */
+/** Describes a register operation and the operations that it contradicts, if any. */
 function describeConflict({ operations, proven }: OperationFacts): Phrase[] {
+  if (proven?.proof === "revived-value") return describeRevival(operations);
   if (proven) return describeProof({ ...proven, operations });
-  const [failed, contradicted] = operations;
+  const [failed, ...others] = operations;
   const { node, key, invokedAt } = failed;
   const { action, precondition } = describeAction(failed);
   const time = at(invokedAt);
   const keyText = formatValue(key);
   const start = say`${node} ${action} for key ${keyText} at ${time}`;
-  if (contradicted === undefined) {
+  if (others.length === 0) {
     return say`${start}, but no client had stored ${precondition}`;
   }
-  const otherAction = describeRegisterOperation(contradicted);
-  const other = `${otherAction} at ${contradicted.node}`;
-  const hadCompleted = contradicted.completedAt < failed.invokedAt;
-  return hadCompleted
-    ? say`${start}, but ${other} had completed before`
-    : say`${start}, which fits no order of the concurrent operations, such as ${other}`;
+  const count = plural(others.length, "other operation");
+  return say`${start}, which fits no order of ${count} on that key`;
+}
+
+/** Says why the write of a value that has returned can't simply have been slow. */
+function describeRevival(operations: OperationFacts["operations"]): Phrase[] {
+  const [wrong, _witness, source = wrong] = operations;
+  const write = describeRegisterOperation(source);
+  const time = at(findSighting(operations).completedAt);
+  return [
+    ...say`${write} (operation ${source.index}) had taken effect by ${time}`,
+    `, and no other write explains operation ${wrong.index}`,
+    `. So it took effect twice, or ${wrong.node} answered from an old state`,
+  ];
 }
 
 /**

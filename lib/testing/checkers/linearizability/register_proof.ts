@@ -1,32 +1,29 @@
 /**
- * Finds two or three operations that prove a register's history wrong, whatever
+ * Finds a few operations that prove a register's history wrong, whatever
  * the other operations did. An operation with an unknown outcome may have taken
- * effect at any time after its request, so it can only prevent a proof.
+ * effect at any time after its request, until a reply shows its value.
  */
-import { canonical } from "../../../util/canonical.ts";
 import { ErrorCode } from "../../../util/errors.ts";
 import type { ProofKind } from "../facts.ts";
 import type { HistoryEntry } from "../history.ts";
-import { valueAfter, valueBefore } from "./register_model.ts";
+import {
+  accepts,
+  type Access,
+  entriesOf,
+  makesClaim,
+  mayHaveWritten,
+  needsWrite,
+  NOTHING,
+  toAccesses,
+} from "./register_access.ts";
 
 /** Each attempt reads the whole history, so only this many operations are tried. */
 const MAX_ATTEMPTS = 200;
-/** The value of a key that doesn't exist, as canonical JSON. */
-const NOTHING = canonical(null);
 
 /** The operations that prove a history wrong, in the order that {@linkcode ProofKind} gives. */
 export interface Proof {
   kind: ProofKind;
   operations: readonly [wrong: HistoryEntry, ...contradicted: HistoryEntry[]];
-}
-
-/** An operation, with the values that it needs and leaves as canonical JSON. */
-interface Access {
-  entry: HistoryEntry;
-  before: string;
-  after: string;
-  /** The latest time at which the operation can take effect. */
-  endMs: number;
 }
 
 /**
@@ -42,8 +39,7 @@ export function findProof(
   entries: readonly HistoryEntry[],
   checkRefusals: boolean,
 ): Proof | undefined {
-  const accesses = entries.map(toAccess)
-    .sort((a, b) => a.entry.invokedAt - b.entry.invokedAt);
+  const accesses = toAccesses(entries);
   const suspects = accesses
     .filter(({ endMs }) => endMs >= stuckEntry.completedAt)
     .filter((access) => makesClaim(access, checkRefusals))
@@ -54,26 +50,6 @@ export function findProof(
     if (proof) return proof;
   }
   return undefined;
-}
-
-function toAccess(entry: HistoryEntry): Access {
-  return {
-    entry,
-    before: canonical(valueBefore(entry)),
-    after: canonical(valueAfter(entry)),
-    endMs: entry.status === "info" ? Infinity : entry.completedAt,
-  };
-}
-
-/** Whether an operation's reply says something about the value that it found. */
-function makesClaim({ entry, after }: Access, checkRefusals: boolean): boolean {
-  const { f, status, code } = entry;
-  if (status === "ok") {
-    return f === "read" ? checkRefusals || after !== NOTHING : f === "cas";
-  }
-  const isAboutValue = code === ErrorCode.keyDoesNotExist ||
-    code === ErrorCode.preconditionFailed;
-  return checkRefusals && status === "fail" && isAboutValue;
 }
 
 /** @param others The other operations, in the order of their requests. */
@@ -91,29 +67,18 @@ function disprove(
   const sources = begun.filter((other) =>
     mayHaveWritten(other) && accepts(suspect, other.after)
   );
-  // A register starts without a value, so that state needs no write.
-  const needsWrite = entry.status === "ok" && suspect.before !== NOTHING;
-  if (needsWrite && sources.length === 0) {
+  if (needsWrite(suspect) && sources.length === 0) {
     return proveUnwritten(suspect, begun);
   }
   return proveOutdated(suspect, sources, begun) ??
-    proveDoubleCas(suspect, sources, begun);
+    proveDoubleCas(suspect, sources, begun) ??
+    proveRevived(suspect, sources, begun);
 }
 
 /** A write can't miss its key, and only a `cas` has a precondition. */
 function hasImpossibleError({ f, code }: HistoryEntry): boolean {
   if (code === ErrorCode.keyDoesNotExist) return f === "write";
   return code === ErrorCode.preconditionFailed && f !== "cas";
-}
-
-function mayHaveWritten({ entry }: Access): boolean {
-  return entry.f !== "read" && entry.status !== "fail";
-}
-
-/** Whether an operation's reply is right for a register with this value. */
-function accepts({ entry, before }: Access, value: string): boolean {
-  const needsOtherValue = entry.code === ErrorCode.preconditionFailed;
-  return needsOtherValue ? value !== before : value === before;
 }
 
 /** Proves an operation wrong whose value no successful or open request has written. */
@@ -154,8 +119,7 @@ function proveOutdated(
   const sourcesEndMs = latestEndOf(sources);
   const witnesses = listWitnesses(suspect, begun)
     .filter(({ entry }) => sourcesEndMs < entry.invokedAt);
-  // An acknowledged write is easier to follow than a read that saw it.
-  const witness = witnesses.findLast(mayHaveWritten) ?? witnesses.at(-1);
+  const witness = chooseWitness(witnesses);
   if (witness === undefined) return undefined;
 
   const pair = [suspect.entry, witness.entry] as const;
@@ -197,10 +161,58 @@ function proveDoubleCas(
   };
 }
 
-function latestEndOf(accesses: readonly Access[]): number {
-  return accesses.reduce((most, { endMs }) => Math.max(most, endMs), -Infinity);
+/**
+ * Looks for a sighting of the suspect's value, and for a witness after it. The
+ * last source may still be open, but the sighting shows that it had taken effect.
+ */
+function proveRevived(
+  suspect: Access,
+  sources: readonly Access[],
+  begun: readonly Access[],
+): Proof | undefined {
+  if (!needsWrite(suspect)) return undefined;
+  // Two sources without an end give `NaN`, which `sort` treats as a tie.
+  const [source, ...older] = sources.toSorted((a, b) => b.endMs - a.endMs);
+  const witnesses = listWitnesses(suspect, begun);
+  // An older source could explain the sighting, unless its value was gone by then.
+  const olderEndMs = latestEndOf(older);
+  const replacer = older.length > 0
+    ? firstToEnd(witnesses.filter(({ entry }) => olderEndMs < entry.invokedAt))
+    : undefined;
+  if (!source || (older.length > 0 && !replacer)) return undefined;
+  const goneMs = replacer?.endMs ?? -Infinity;
+  const sighting = firstToEnd(
+    begun.filter((other) =>
+      other !== source && other.entry.status === "ok" && needsWrite(other) &&
+      other.before === suspect.before && goneMs < other.entry.invokedAt
+    ),
+  );
+  if (sighting === undefined) return undefined;
+  // A `cas` finds a value and replaces it, so it can be its own witness.
+  const witness = chooseWitness(
+    witnesses.filter((other) =>
+      other === sighting || sighting.endMs < other.entry.invokedAt
+    ),
+  );
+  if (witness === undefined) return undefined;
+  const others = new Set([witness, source]);
+  if (witness.before !== suspect.before) others.add(sighting);
+  if (replacer) others.add(replacer);
+  return {
+    kind: "revived-value",
+    operations: [suspect.entry, ...entriesOf([...others])],
+  };
 }
 
-function entriesOf(accesses: readonly Access[]): HistoryEntry[] {
-  return accesses.map(({ entry }) => entry);
+/** Prefers an acknowledged write, which is easier to follow than a read that saw it. */
+function chooseWitness(witnesses: readonly Access[]): Access | undefined {
+  return witnesses.findLast(mayHaveWritten) ?? witnesses.at(-1);
+}
+
+function firstToEnd(accesses: readonly Access[]): Access | undefined {
+  return accesses.toSorted((a, b) => a.endMs - b.endMs)[0];
+}
+
+function latestEndOf(accesses: readonly Access[]): number {
+  return accesses.reduce((most, { endMs }) => Math.max(most, endMs), -Infinity);
 }

@@ -34,6 +34,8 @@ export interface Dependency {
   label: string;
   /** The key as canonical JSON. Absent if the dependency is purely time-based. */
   key?: string;
+  /** Lists the transactions whose reads show the order, if `from` and `to` alone don't. */
+  listWitnesses?: (() => HistoryEntry[]) | undefined;
 }
 
 /** A cycle of dependencies. */
@@ -168,7 +170,7 @@ function findNonadjacentCycle(
 }
 
 /** A transaction in a reported cycle, and the reason why it precedes the next. */
-type Step = Pick<Dependency, "from" | "label" | "key">;
+type Step = Pick<Dependency, "from" | "label" | "key" | "listWitnesses">;
 
 /** Whether a dependency follows from timing alone, and involves no value. */
 function isPurelyTimeBased({ key }: Dependency): boolean {
@@ -192,15 +194,22 @@ function cycleProblem(cycle: readonly Dependency[]): Problem {
   const steps = collapseTimeChains(cycle);
   const entries = steps.map(({ from }) => from);
   const operationNumbers = entries.map(({ index }) => String(index));
-  const reasons = steps.map(({ from, label }, i) => {
+  const shown = new Set(entries);
+  const reasons = steps.map(({ from, label, listWitnesses }, i) => {
     const next = operationNumbers[(i + 1) % operationNumbers.length];
-    return `operation ${from.index} (${from.node}) ${label} operation ${next}`;
+    const reason =
+      `operation ${from.index} (${from.node}) ${label} operation ${next}`;
+    const witnesses = listWitnesses?.() ?? [];
+    const witness = witnesses.find((entry) => shown.has(entry)) ?? witnesses[0];
+    if (witness === undefined) return reason;
+    shown.add(witness);
+    return `${reason}, as the read of operation ${witness.index} shows`;
   }).join(";\n");
   const subject = `operations ${joinWithAnd(operationNumbers)}`;
   const text =
     `${subject} fit no order, as each must come before the next:\n${reasons}`;
   const keys = steps.map(({ key }) => key).filter((key) => key !== undefined);
-  return problem("cycle", entries, text, {
+  return problem("cycle", [...shown], text, {
     keys: [...new Set(keys)].map(parseCanonical),
   });
 }

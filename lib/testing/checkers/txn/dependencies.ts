@@ -40,6 +40,7 @@ export class Dependencies {
    * @param label The phrase that links `from` to `to` in a report, such as
    *   "wrote 1 to key 2, read by".
    * @param key The key as canonical JSON.
+   * @param listWitnesses See {@linkcode Dependency.listWitnesses}.
    */
   add(
     kind: DependencyKind,
@@ -47,9 +48,17 @@ export class Dependencies {
     to: HistoryEntry,
     label: string,
     key: string,
+    listWitnesses?: Dependency["listWitnesses"],
   ): void {
     if (from !== to) {
-      this.#dataDependencies.push({ kind, from, to, label, key });
+      this.#dataDependencies.push({
+        kind,
+        from,
+        to,
+        label,
+        key,
+        listWitnesses,
+      });
     }
   }
 

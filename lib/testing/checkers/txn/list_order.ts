@@ -130,6 +130,12 @@ function addAppendDependencies(
   const { key, appends, reads } = list;
   const readsByLastElement = groupBy(reads, ({ elements }) => elements.at(-1));
 
+  /** Any read of an element shows that its successor, if present, is not before it. */
+  function listReadersOf(previous: string): HistoryEntry[] {
+    return reads.filter(({ elements }) => elements.includes(previous))
+      .map(({ reader }) => reader);
+  }
+
   /**
    * Adds the dependencies implied by `element` following `previous`. At the start of
    * the list, `previous` is `undefined`, which selects the reads of the empty list.
@@ -138,10 +144,17 @@ function addAppendDependencies(
     const writer = findWriter(list, element);
     if (writer === undefined) return;
     const previousWriter = findWriter(list, previous);
-    if (previousWriter) {
+    if (previousWriter && previous !== undefined) {
       const label =
         `appended ${previous} to key ${key}, followed by the ${element} of`;
-      dependencies.add("ww", previousWriter, writer, label, key);
+      dependencies.add(
+        "ww",
+        previousWriter,
+        writer,
+        label,
+        key,
+        () => listReadersOf(previous),
+      );
     }
     const label = `read key ${key} without the ${element} of`;
     for (const { reader } of readsByLastElement.get(previous) ?? []) {

@@ -93,7 +93,7 @@ function findExpectation(
   dataKind: DataKind | undefined,
 ): Expectation | undefined {
   const { check, kind, proof, operations = [], keys = [], values } = finding;
-  const [first, second] = lookUpOperations(history, operations.slice(0, 2));
+  const [first, ...others] = lookUpOperations(history, operations);
   if (!first || !kind) return undefined;
   const rules = selectRules(finding, dataKind);
   // A register may correctly answer with an error, such as a failed compare-and-set.
@@ -102,8 +102,8 @@ function findExpectation(
   // A user's own checker may leave out the values.
   if (!values) return undefined;
   // Some problems involve only one operation.
-  const other = second ?? first;
-  const breach = { check, first, other, key: keys[0], values };
+  const other = others[0] ?? first;
+  const breach = { check, first, other, others, key: keys[0], values };
   return proof
     ? expectFromProof(proof, breach, history)
     : rules?.[kind]?.(breach);

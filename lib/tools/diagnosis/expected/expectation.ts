@@ -33,6 +33,8 @@ export interface Breach {
   first: HistoryEntry;
   /** The operation that `first` contradicts, or `first` itself if there is none. */
   other: HistoryEntry;
+  /** All operations of the finding but the first. */
+  others: readonly HistoryEntry[];
   key: unknown;
   values: readonly unknown[];
 }

@@ -19,6 +19,7 @@ type Rule = (breach: Breach, history: readonly HistoryEntry[]) => Expectation;
 const RULES: Readonly<Record<ProofKind, Rule>> = {
   "lost-value": expectLatestValue,
   "stale-value": expectLatestValue,
+  "revived-value": expectLatestValue,
   "refused-cas": ({ first, other }) => ({
     expected: "cas_ok",
     rule: `the key has had that value since operation ${other.index}`,
@@ -57,10 +58,10 @@ export function expectFromProof(
   breach: Breach,
   history: readonly HistoryEntry[],
 ): Expectation {
-  const { first, other, key, values: [value] } = breach;
+  const { first, others, key, values: [value] } = breach;
   const sentence = describeProof({
     proof,
-    operations: [first, other],
+    operations: [first, ...others],
     key,
     value,
   });

@@ -91,13 +91,17 @@ export const CALLBACKS: Expectations = {
 
 /** The rules for linearizable registers. */
 export const REGISTER: Expectations = {
-  "not-linearizable": ({ first, other }) => ({
-    expected: "the latest value",
+  "not-linearizable": ({ first, others }) => ({
+    expected: "one order",
     rule: "each operation takes effect at one moment, for all nodes",
-    found: (other === first ? [first] : [other, first])
+    found: [...others.filter(reportsValue).reverse(), first]
       .map((entry) => [entry, describeOutcome(entry)]),
   }),
 };
+
+function reportsValue({ f, status }: HistoryEntry): boolean {
+  return f !== "write" && status !== "info";
+}
 
 function describeOutcome(entry: HistoryEntry): string {
   const { code } = entry;

@@ -35,6 +35,7 @@ import {
   type Focus,
   focusOn,
 } from "./brief_body.ts";
+import { labelDelay } from "./delays.ts";
 import type { Arrow } from "./story.ts";
 
 /** The largest length of a body, in characters. */
@@ -140,7 +141,7 @@ function toArrow(mark: Mark, scene: Scene): Arrow {
     operation,
     isFinal: table.operationOf(message)?.final ?? false,
     precedesCrash: scene.suspectInputs.includes(message),
-    labels: labelsWithCount(mark),
+    labels: [...labels, ...labelArrival(mark, scene), ...labelCount(mark)],
     isBlamed: labels.some((label) => isBlaming(label, { isOfWrongOperation })),
     senders: repeatMarks(stack, { kind: "sent", label: "Sent here" }),
   };
@@ -159,11 +160,18 @@ function isBlaming(
   return kind !== "delayed";
 }
 
-/** Adds a label that counts the other messages for which a mark stands. */
-function labelsWithCount({ labels, alike = [] }: Mark): readonly Label[] {
-  if (alike.length === 0) return labels;
-  const text = `and ${alike.length} more like it`;
-  return [...labels, { kind: "similar", text }];
+/** Labels a late message, unless its cause has done so, or the timeline shows it at its arrival. */
+function labelArrival({ m, labels }: Mark, scene: Scene): Label[] {
+  const message = messageAt(scene.table, m);
+  const isKnown = labels.some(({ kind }) => kind === "delayed") ||
+    scene.suspectInputs.includes(message);
+  return isKnown ? [] : labelDelay(message, scene.messages);
+}
+
+/** Counts the other messages for which a mark stands. */
+function labelCount({ alike = [] }: Mark): Label[] {
+  if (alike.length === 0) return [];
+  return [{ kind: "similar", text: `and ${alike.length} more like it` }];
 }
 
 /**

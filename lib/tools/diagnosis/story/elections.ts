@@ -65,26 +65,21 @@ export function leaderPeriods(
     isMoment: true,
     node: lanes.find((lane) => lane === takeover.node),
   }));
-  const names = joinWithAnd(listMiddle(takeovers).map(({ node }) => node));
-  return foldMiddle(periods, `${names} become the leader in turn`);
+  const middle = listMiddle(takeovers);
+  if (!isNonEmpty(middle)) return periods;
+  const names = joinWithAnd(middle.map(({ node }) => node));
+  const until = formatPreciseSeconds(timeOf(lastItem(middle)));
+  const shared: Period = {
+    kind: "leader",
+    fromMs: timeOf(middle[0]),
+    text: `until ${until}, ${names} become the leader in turn`,
+    isMoment: true,
+  };
+  return periods.toSpliced(FIRST_ROWS, middle.length, shared);
 }
 
-/** Returns at most {@linkcode MAX_ROWS} periods: one row with `text` stands for those that don't fit. */
-export function foldMiddle(periods: readonly Period[], text: string): Period[] {
-  const middle = listMiddle(periods);
-  if (!isNonEmpty(middle)) return [...periods];
-  const [{ kind, fromMs }] = middle;
-  const last = lastItem(middle);
-  const until = formatPreciseSeconds(last.end?.atMs ?? last.fromMs);
-  return [
-    ...periods.slice(0, FIRST_ROWS),
-    { kind, fromMs, text: `until ${until}, ${text}`, isMoment: true },
-    ...periods.slice(-1),
-  ];
-}
-
-/** Returns the items that must share a row, if there are too many. */
-function listMiddle<Item>(items: readonly Item[]): Item[] {
+/** Returns the leaders or faults that get no rows of their own, if there are too many. */
+export function listMiddle<Item>(items: readonly Item[]): Item[] {
   return items.length > MAX_ROWS ? items.slice(FIRST_ROWS, -1) : [];
 }
 

@@ -6,9 +6,11 @@ import {
   MAX_QUOTED_LINE_LENGTH,
 } from "../../../testing/causes/phrases.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
+import { plural } from "../../../util/plural.ts";
 import { shorten } from "../../../util/shorten.ts";
 import { isMistake } from "../../runner/logged_mistakes.ts";
 import type { Senders } from "../analysis/source_lines.ts";
+import { countUnshown } from "../contradiction.ts";
 import type { Examination } from "../examine.ts";
 import { messageAt } from "../message_at.ts";
 import { isTrouble, type LogLine, logText } from "../words/log_lines.ts";
@@ -46,8 +48,23 @@ export function selectEvents(
   return {
     arrows,
     periods: isNonEmpty(messages) ? selectPeriods(run.result, messages) : [],
-    asides: [...unstoredOperations(run), ...relatedLogs(run, logs)],
+    asides: [
+      ...unshownOperations(run),
+      ...unstoredOperations(run),
+      ...relatedLogs(run, logs),
+    ],
   };
+}
+
+/** Warns that the shown operations are only a part of a contradiction. */
+function unshownOperations({ problem, operations }: Examination): Aside[] {
+  const count = countUnshown(problem);
+  if (count === 0 || operations.length === 0) return [];
+  const atMs = Math.min(...operations.map(({ invokedAt }) => invokedAt));
+  const text = `the contradiction needs ${
+    plural(count, "more operation")
+  }, not shown`;
+  return [{ atMs, sent: 0, text }];
 }
 
 /** Shows the operations whose messages came too late in a long run to be kept. */

@@ -5,9 +5,11 @@
  */
 import {
   isBetweenNodes,
+  isLost,
   type TracedMessage,
 } from "../../../testing/causes/messages/message.ts";
 import type { Fault } from "../../../testing/trace/fault.ts";
+import { groupBy } from "../../../util/group_by.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -16,13 +18,19 @@ import { findCrash } from "../analysis/node_error.ts";
 import { hasLeaders } from "../replication.ts";
 import { listParticipants } from "../selection.ts";
 import { STACK_RULES } from "../stacks/rules.ts";
-import { cutOffText, faultText, rejectionText } from "../words/event_words.ts";
+import {
+  cutOffText,
+  faultText,
+  isSlow,
+  rejectionText,
+} from "../words/event_words.ts";
 import { plainText } from "../../../util/plain_text.ts";
 import {
   findDeposingPartitions,
-  foldMiddle,
   leaderPeriods,
+  listMiddle,
   selectTakeovers,
+  type Span,
 } from "./elections.ts";
 import type { Period } from "./story.ts";
 
@@ -52,15 +60,29 @@ export function selectPeriods(
 
 function faultPeriods(result: TestResult, messages: Messages): Period[] {
   const lanes = listParticipants(messages);
-  const faults = selectFaults(plainFaults(result.causedFaults), messages)
-    .flatMap((fault) => {
-      const period = faultPeriod(fault, lanes);
-      if (period === undefined) return [];
-      return isIdlePause(fault, messages)
-        ? { ...period, isOptional: true }
-        : period;
-    });
-  return limitFaults(faults);
+  const faults = plainFaults(result.causedFaults);
+  const shown = selectFaults(faults, messages)
+    .filter((fault) => !isIdlePause(fault, messages))
+    .filter((fault) => faultPeriod(fault, lanes) !== undefined)
+    .slice(0, MAX_FAULTS);
+  const periods = shown.flatMap((fault) => faultPeriod(fault, lanes) ?? []);
+  // A partition can't matter to nodes that never send each other a message.
+  const hasPeers = result.messages.some(isBetweenNodes);
+  const others = faults.filter((fault) =>
+    !shown.includes(fault) && (hasPeers || fault.kind !== "partition")
+  );
+  return [
+    ...periods,
+    ...countFaults(others, spanOf(result, messages), periods),
+  ];
+}
+
+/** Returns the time from the first shown message to the last one, or to a crash. */
+function spanOf(result: TestResult, messages: Messages): Span {
+  // A verdict starts with rejected output, even if a node crashed later.
+  const crash = result.rejections.length > 0 ? undefined : findCrash(result);
+  const untilMs = crash?.atMs ?? lastItem(messages).sentMs;
+  return { fromMs: messages[0].sentMs, untilMs };
 }
 
 /** Whether a fault is a pause that has held up none of the shown messages. */
@@ -74,46 +96,74 @@ function isIdlePause(fault: Fault, messages: Messages): boolean {
 
 /**
  * Returns the leaders, and the faults that matter most: those of the shown nodes,
- * the partitions that dropped a shown message or led to a shown leader, and the
- * one at the end.
+ * those that dropped or held back a shown message, the partitions that led to a
+ * shown leader, and the one at the end.
  */
 function electionPeriods(result: TestResult, messages: Messages): Period[] {
   const { causedFaults, leadership, nodes = [] } = result;
   const faults = plainFaults(causedFaults);
-  const fromMs = messages[0].sentMs;
-  // A verdict starts with rejected output, even if a node crashed later.
-  const crash = result.rejections.length > 0 ? undefined : findCrash(result);
-  const untilMs = crash?.atMs ?? lastItem(messages).sentMs;
-  const takeovers = selectTakeovers(leadership?.takeovers ?? [], {
-    fromMs,
-    untilMs,
-  });
+  const span = spanOf(result, messages);
+  const { untilMs } = span;
+  const takeovers = selectTakeovers(leadership?.takeovers ?? [], span);
   const relevant = new Set([
     ...selectFaults(faults, messages).filter((fault) => "node" in fault),
+    ...faults.filter((fault) => hasHeldBack(fault, messages)),
     ...findCuttingPartitions(messages, faults),
     ...findDeposingPartitions(takeovers, faults),
     ...faults.filter(({ kind, at, until }) =>
       kind === "partition" && at <= untilMs && untilMs <= until
     ),
   ]);
-  // A leader may have no lane, so a partition keeps the links of all nodes.
-  const periods = faults.filter((fault) => relevant.has(fault))
-    .flatMap((fault) => faultPeriod(fault, nodes, cutOffText) ?? []);
-  return [
-    ...foldMiddle(periods, "further faults"),
+  const candidates = faults.filter((fault) => relevant.has(fault));
+  const middle = listMiddle(candidates);
+  const shown = candidates.filter((fault) => !middle.includes(fault));
+  const periods = [
+    // A leader may have no lane, so a partition keeps the links of all nodes.
+    ...shown.flatMap((fault) => faultPeriod(fault, nodes, cutOffText) ?? []),
     ...leaderPeriods(takeovers, listParticipants(messages)),
   ];
+  const others = faults.filter((fault) => !shown.includes(fault));
+  return [...periods, ...countFaults(others, span, periods)];
 }
 
-/** Replaces the faults that don't fit in a diagram with one remark. */
-function limitFaults(faults: Period[]): Period[] {
-  const firstOmitted = faults[MAX_FAULTS];
-  if (firstOmitted === undefined) return faults;
-  const omitted = plural(faults.length - MAX_FAULTS, "fault");
-  const text = `from here on, ${omitted} not drawn`;
-  const { fromMs } = firstOmitted;
-  const remark: Period = { kind: "fault", fromMs, text, isMoment: true };
-  return [...faults.slice(0, MAX_FAULTS), { ...remark, isOptional: true }];
+/** Whether a fault is a reordering during which a shown message was held back. */
+function hasHeldBack({ kind, at, until }: Fault, messages: Messages): boolean {
+  return kind === "reordering" &&
+    messages.some((message) =>
+      isSlow(message) && !isLost(message) && at <= message.sentMs &&
+      message.sentMs <= until
+    );
+}
+
+/**
+ * Counts the faults without a row, so that the network doesn't look healed. The
+ * faults that begin between two shown ones share a count.
+ *
+ * @param rows The shown periods, which may begin before the messages.
+ */
+function countFaults(
+  omitted: readonly Fault[],
+  span: Span,
+  rows: readonly Period[],
+): Period[] {
+  const startMs = Math.min(span.fromMs, ...rows.map(({ fromMs }) => fromMs));
+  const during = omitted.filter(({ at, until }) =>
+    at <= span.untilMs && startMs < until
+  );
+  const previousRow = ({ at }: Fault) =>
+    rows.findLast(({ kind, fromMs }) => kind === "fault" && fromMs <= at);
+  return [...groupBy(during, previousRow).values()].map((group) => {
+    const fromMs = Math.max(startMs, Math.min(...group.map(({ at }) => at)));
+    const atMs = Math.max(...group.map(({ until }) => until));
+    const text = `${plural(group.length, "fault")} not shown`;
+    const end = { atMs, text: `end of the ${text}` };
+    return {
+      kind: "fault",
+      fromMs,
+      text,
+      end: atMs < Infinity ? end : undefined,
+    };
+  });
 }
 
 /**

@@ -33,8 +33,10 @@ import { waitText } from "../stacks/thread_switch.ts";
 import {
   chooseVerb,
   contentText,
+  describeDelay,
   describeFate,
   faultText,
+  isSlow,
   rejectionText,
   sentText,
   takeoverText,
@@ -336,10 +338,19 @@ function messageStep(
   const replyName = reply && isLost(reply) ? "lost reply" : "reply";
   const clauses = [sentText(message)];
   if (fate) clauses.push(fate);
-  if (reply) clauses.push(`${replyName}: ${contentText(reply.body)}`);
+  clauses.push(...delayClauses(message));
+  if (reply) {
+    clauses.push(
+      `${replyName}: ${contentText(reply.body)}`,
+      ...delayClauses(reply),
+    );
+  }
   const text = clauses.join(", ");
   const code = (reply ?? message).body["code"];
-  const outcome = `${fate} ${replyName} ${reply?.body.type} ${code}`;
+  // A late message must not hide in a group of prompt ones.
+  const isLate = isDelayed(message) ||
+    (reply !== undefined && isDelayed(reply));
+  const outcome = `${fate} ${isLate} ${replyName} ${reply?.body.type} ${code}`;
   const shape = `${chooseVerb(message)} ${body.type} ${outcome}`;
   return {
     atMs: sentMs,
@@ -351,4 +362,12 @@ function messageStep(
     maxUnfolded: MAX_UNFOLDED,
     weight,
   };
+}
+
+function isDelayed(message: TracedMessage): boolean {
+  return isSlow(message) && !isLost(message);
+}
+
+function delayClauses(message: TracedMessage): string[] {
+  return isDelayed(message) ? [describeDelay(message)] : [];
 }

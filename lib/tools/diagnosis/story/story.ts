@@ -126,8 +126,6 @@ export interface Period {
   /** The period's end. It is missing if the period never ended, or is only a moment. */
   end?: { atMs: number; text: string } | undefined;
   isMoment?: true;
-  /** Whether the terminal shows the period only with `--verbose`. */
-  isOptional?: boolean;
   /** The affected node. A fault of the network has none. */
   node?: string | undefined;
   /** By receiver: the senders whose messages a partition drops. */

@@ -14,17 +14,13 @@ import {
   type TracedMessage,
 } from "../../../testing/causes/messages/message.ts";
 import type { Subject } from "../../../testing/causes/messages/subject.ts";
-import { formatPreciseSeconds } from "../../../testing/causes/phrases.ts";
-import type { Label, Mark } from "../../../testing/causes/pointers.ts";
+import type { Mark } from "../../../testing/causes/pointers.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import {
   hasWrite,
   type Written,
 } from "../../../testing/causes/messages/has_write.ts";
-
-/** A copy that travels this long is labelled with its arrival. */
-const LONG_DELAY_MS = 200;
 
 /**
  * Marks the copies by importance: the first of all, which may only forward the
@@ -34,6 +30,9 @@ export function markCopies(subject: Subject): Mark[] {
   const { table, operations: [wrong, witness] } = subject;
   const reply = wrong && table.replyTo(wrong);
   if (!reply || !witness) return [];
+  if (subject.problem.proof === "revived-value") {
+    return markHandovers(subject, reply);
+  }
   const copies = findCopies(subject, witness, reply);
   const spreading = selectSpreading(copies);
   // A later leader sends the write back to the node that has spread it.
@@ -48,9 +47,23 @@ export function markCopies(subject: Subject): Mark[] {
     ...telling.map(([first]) => first),
     ...telling.flatMap(([, ...later]) => later),
   ];
-  return shown.flatMap((copy) =>
-    mark(copy, "copy", { label: labelDelay(copy, reply.sentMs) })
-  );
+  return shown.flatMap((copy) => mark(copy, "copy"));
+}
+
+/**
+ * Marks the first and the last copy that came from the node that had got a
+ * revived write. If that node passed the write on twice, these two show it.
+ */
+function markHandovers(subject: Subject, reply: TracedMessage): Mark[] {
+  const [_wrong, _witness, source] = subject.operations;
+  if (source === undefined) return [];
+  const arrived = findCopies(subject, source, reply)
+    .filter(({ src, arrivedMs }) =>
+      src === source.node && arrivedMs <= reply.sentMs
+    )
+    .sort(byArrival);
+  return [...new Set([arrived[0], arrived.at(-1)])]
+    .flatMap((copy) => mark(copy, "copy"));
 }
 
 /** Returns the copies from the client's request until the wrong reply. */
@@ -74,16 +87,17 @@ function findCopies(
     );
 }
 
-/** Returns the value that the problem's second operation has written or read. */
+/** Returns the write to follow: a revived one, or else the one that the problem's second operation has made or read. */
 export function findWritten(
   { problem, operations: [, witness], table }: Subject,
 ): Written | undefined {
-  const { kind, proof, keys: [key] = [], values: [element] = [] } = problem;
+  const { kind, proof, keys: [key] = [], values: [value] = [] } = problem;
   if (witness === undefined || proof === "unwritten-value") return undefined;
+  if (proof === "revived-value") return { key, value };
   if (table.dataKind === "registers" && kind === "not-linearizable") {
     return { key, value: valueAfter(witness) };
   }
-  return proof === "lost-append" ? { key, value: element } : undefined;
+  return proof === "lost-append" ? { key, value } : undefined;
 }
 
 /**
@@ -115,15 +129,4 @@ function selectTelling(
   return isLate && isLost(firstSent)
     ? [firstSent, firstArrived]
     : [firstArrived];
-}
-
-/** Says when a copy arrived, if it was slow or missed the wrong reply. A lost one has its own label. */
-function labelDelay(copy: TracedMessage, replyMs: number): Label | undefined {
-  const { sentMs, arrivedMs } = copy;
-  const isLate = arrivedMs - sentMs >= LONG_DELAY_MS || arrivedMs > replyMs;
-  if (isLost(copy) || !isLate) return undefined;
-  const text = hasArrived(copy)
-    ? `delayed until ${formatPreciseSeconds(arrivedMs)}`
-    : "still in flight at the end";
-  return { kind: "delayed", text };
 }

@@ -8,7 +8,10 @@ import {
   isReply,
   type LinkedMessage,
 } from "../../../testing/causes/messages/linker.ts";
-import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/causes/phrases.ts";
+import {
+  formatPreciseSeconds,
+  MAX_QUOTED_LINE_LENGTH,
+} from "../../../testing/causes/phrases.ts";
 import type { TracedBody } from "../../../testing/trace/event.ts";
 import {
   describeFault,
@@ -18,6 +21,15 @@ import {
 import { groupBy } from "../../../util/group_by.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { excerpt } from "../../../util/shorten.ts";
+
+/** A message that travels this long is slow. */
+const LONG_DELAY_MS = 200;
+
+/** The times of a message. One that never arrived has `Infinity`. */
+interface Journey {
+  sentMs: number;
+  arrivedMs: number;
+}
 
 /** Formats a body without its ids. */
 export function contentText(
@@ -48,6 +60,18 @@ export function describeFate(
 ): string {
   if (arrivals > 1) return "delivered twice";
   return lost && arrivals === 0 ? `lost (${lost})` : "";
+}
+
+/** Whether a message has travelled so long that a timeline must say so. */
+export function isSlow({ sentMs, arrivedMs }: Journey): boolean {
+  return arrivedMs - sentMs >= LONG_DELAY_MS;
+}
+
+/** Says when a message arrived that the network has not lost. */
+export function describeDelay({ arrivedMs }: Journey): string {
+  return arrivedMs < Infinity
+    ? `delayed until ${formatPreciseSeconds(arrivedMs)}`
+    : "still in flight at the end";
 }
 
 /** Describes a fault, without its times. */

@@ -7,7 +7,7 @@ import { isClient } from "../../../testing/causes/messages/message.ts";
 import { type Content, type Html, markup } from "../../../util/html.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import type { Arrow, Period } from "../../diagnosis/story/story.ts";
-import { arrivalRemarks, shownMs } from "../evidence/arrivals.ts";
+import { arrivalRemarks, isDelayed, shownMs } from "../evidence/arrivals.ts";
 import { formatEventTime } from "../text/event_time.ts";
 import { Lanes } from "./lanes.ts";
 
@@ -182,19 +182,27 @@ function describeRole(arrow: Arrow): string {
   return texts.join(", ");
 }
 
-function drawArrow({ src, dest, isReply, isLost }: Arrow, lanes: Lanes): Html {
+function drawArrow(arrow: Arrow, lanes: Lanes): Html {
+  const { src, dest, isReply } = arrow;
+  const tip = describeTip(arrow);
   const [from, to] = [lanes.xOf(src), lanes.xOf(dest)];
-  // A lost message ends half a lane before its receiver.
-  const shortening = isLost ? lanes.toPercent(0.5) : 0;
+  // A lost or delayed message ends half a lane before its receiver.
+  const shortening = tip ? lanes.toPercent(0.5) : 0;
   const end = to - Math.sign(to - from) * shortening;
   const classes = [
     directionOf(from, to),
     isReply ? "reply" : "",
-    isLost ? "lost" : "",
+    tip,
   ].join(" ");
   const left = Math.min(from, end);
   const width = Math.abs(end - from).toFixed(1);
   return markup`<i class="arrow ${classes}" style="left:${left}%;width:${width}%"></i>`;
+}
+
+/** Returns the CSS class of an arrow that doesn't reach its receiver in its row, and otherwise "". */
+function describeTip(arrow: Arrow): "lost" | "delayed" | "" {
+  if (arrow.isLost) return "lost";
+  return isDelayed(arrow) ? "delayed" : "";
 }
 
 function directionOf(from: number, to: number): "self" | "right" | "left" {

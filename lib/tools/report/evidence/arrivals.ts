@@ -21,3 +21,8 @@ export function arrivalRemarks(arrow: Arrow): string[] {
   if (shownMs(arrow) - arrow.atMs < PRECISION_MS) return [];
   return [`arrives now, sent at ${formatEventTime(arrow.atMs)}`];
 }
+
+/** Whether a message arrives later than its row suggests, or is never delivered although it wasn't lost. */
+export function isDelayed({ labels }: Arrow): boolean {
+  return labels.some(({ kind }) => kind === "delayed");
+}

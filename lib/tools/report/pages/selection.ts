@@ -45,6 +45,7 @@ function describeTimes({ atMs, arrivedMs, fate }: Arrow): string {
     parts.push(`arrived at ${formatPreciseSeconds(arrivedMs)}`);
   }
   if (fate) parts.push(fate);
+  else if (arrivedMs === undefined) parts.push("never arrived");
   return parts.join(", ");
 }
 

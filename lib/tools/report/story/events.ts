@@ -11,7 +11,7 @@ import type {
   Story,
 } from "../../diagnosis/story/story.ts";
 import type { Place } from "../../languages/shared/place.ts";
-import { arrivalRemarks, shownMs } from "../evidence/arrivals.ts";
+import { arrivalRemarks, isDelayed, shownMs } from "../evidence/arrivals.ts";
 
 /** One entry of a timeline. */
 export interface TimelineEvent {
@@ -60,12 +60,13 @@ function exchangeEvents(arrows: readonly Arrow[]): TimelineEvent[] {
 /**
  * Whether a message is a reply that shares the event of its request. That holds
  * for a service's reply, and for a peer's bare acknowledgement or error, unless
- * the reply was lost. A reply to a client always has its own event, and so does
- * one whose arrival precedes a crash.
+ * the reply was lost or either was delayed. A reply to a client always has its
+ * own event, and so does one whose arrival precedes a crash.
  */
 function sharesEvent(request: Arrow, reply: Arrow): boolean {
   if (reply.m !== request.reply || isClient(request.src)) return false;
   if (reply.isLost || reply.precedesCrash) return false;
+  if (isDelayed(request) || isDelayed(reply)) return false;
   return reply.isFromService || reply.fields === "" || reply.type === "error";
 }
 

@@ -81,9 +81,7 @@ function extraRows({ extras, run }: Story): string[] {
 /** Returns the timeline, below its heading if it has one. */
 function eventRows(story: Story, style: Style): string[] {
   const { title, size } = story;
-  const periods = story.periods
-    .filter(({ isOptional }) => style.isVerbose || !isOptional);
-  const rows = timelineRows(buildTimeline({ ...story, periods }), style);
+  const rows = timelineRows(buildTimeline(story), style);
   return title ? [`${title}: ${size}`, ...rows] : rows;
 }
 

@@ -191,7 +191,7 @@ export const CONTRASTS = {
         },
       ),
       says(
-        "each operation takes effect at one moment, for all nodes; expected the latest value",
+        "each operation takes effect at one moment, for all nodes; expected one order",
         (run) => {
           const all = foundIn(run);
           return all.length > 0 && all.every((one) => {

@@ -1,4 +1,4 @@
-/** Facts about failures that two or three operations prove, and about the copies of their write. */
+/** Facts about failures that a few operations prove, and about the copies of their write. */
 import { type Check, type Fact, type Facts, labels, says } from "../fact.ts";
 import {
   arrival,
@@ -12,7 +12,7 @@ import {
   stepsOf,
 } from "../queries.ts";
 import type { Message, Run } from "../run.ts";
-import { isAt, json } from "../texts.ts";
+import { isAt, itemsOf, json } from "../texts.ts";
 
 const DEFINITE_ERRORS = [1, 10, 11, 12, 14, 20, 21, 22, 30];
 
@@ -74,6 +74,104 @@ function outdates(witness: Message, wrong: Message, run: Run): boolean {
       endOf(one) < witness.t
     );
 }
+
+/** Returns the requests that the timeline shows. */
+function shownIn({ operations, story }: Run): Message[] {
+  return operations.filter((one) => story.arrows.some(({ m }) => m === one.m));
+}
+
+/**
+ * Whether no order explains some requests on one key. Each other write may help,
+ * at any time at which it can have taken effect.
+ */
+function areImpossible(requests: readonly Message[], run: Run): boolean {
+  const [first] = requests;
+  if (!first) return false;
+  const isWrite = (one: Message) => one.body.type !== "read" && !isRefused(one);
+  const helpers = run.operations.filter((one) =>
+    one.body.key === first.body.key && isWrite(one) &&
+    !requests.includes(one) &&
+    requests.some((user) => one.t <= endOf(user) && fits(user, leftBy(one)))
+  );
+  const tried = new Set<string>();
+  const canFinish = (
+    value: string,
+    left: readonly Message[],
+    nowMs: number,
+  ): boolean => {
+    const due = left.filter((one) => requests.includes(one));
+    const deadlineMs = Math.min(...due.map(endOf));
+    if (deadlineMs === Infinity) return true;
+    const open = left.filter((one) => nowMs <= endOf(one));
+    const state = `${value} ${open.map(({ m }) => m)}`;
+    if (tried.has(state)) return false;
+    tried.add(state);
+    return open.some((next) =>
+      next.t <= deadlineMs &&
+      (!requests.includes(next) || next.body.type === "write" ||
+        fits(next, value)) &&
+      canFinish(
+        isWrite(next) ? leftBy(next) : value,
+        open.filter((one) => one !== next),
+        Math.max(nowMs, next.t),
+      )
+    );
+  };
+  return requests.every(({ body }) => body.key === first.body.key) &&
+    !canFinish("null", [...requests, ...helpers], -Infinity);
+}
+
+/** Whether a read or a `cas` has the right reply for a register with this value. */
+function fits(request: Message, value: string): boolean {
+  return (foundBy(request) === value) !== (codeOf(request) === 22);
+}
+
+/** Whether the timeline has a request, and its operations on that key are impossible. */
+export function isRefuted(wrong: Message, run: Run): boolean {
+  const onKey = shownIn(run).filter(({ body }) => body.key === wrong.body.key);
+  return onKey.includes(wrong) && areImpossible(onKey, run);
+}
+
+/** Whether a request had replaced the wrong reply's value, which can't have returned. */
+function precludes(witness: Message, wrong: Message, run: Run): boolean {
+  return isOk(witness) && leftBy(witness) !== foundBy(wrong) &&
+    endOf(witness) < wrong.t && isRefuted(wrong, run);
+}
+
+/** Returns the shown request whose reply has found the wrong reply's value at a time. */
+function sightingAt(
+  time: string,
+  wrong: Message,
+  run: Run,
+): Message | undefined {
+  return shownIn(run).find((one) =>
+    isOk(one) && one.body.type !== "write" && isAt(time, one.reply) &&
+    foundBy(one) === foundBy(wrong) && endOf(one) < wrong.t
+  );
+}
+
+/** The checks of a headline about a revived value, without the reply that first had the value. */
+const REVIVALS: readonly Check[] = [
+  headline(
+    "but a later read at {node} found {value} again at {time2} s",
+    precludes,
+  ),
+  headline(
+    "but {node} acknowledged a later cas from {value} again at {time2} s",
+    precludes,
+  ),
+];
+
+/** Checks the note on a revived value, which belongs to the fact "conflict". */
+export const REVIVAL_NOTE: Check = says(
+  "the <write of|cas from {old} to> {value} (operation {op}) had taken effect by {time} s, and no other write explains operation {op2}. So it took effect twice, or {node} answered from an old state",
+  (run, { value, op, time, op2, node }) => {
+    const [source, wrong] = [operation(run, op), operation(run, op2)];
+    return source && wrong?.dest === node && shownIn(run).includes(source) &&
+      leftBy(source) === value && foundBy(wrong) === value &&
+      sightingAt(time, wrong, run) && isRefuted(wrong, run);
+  },
+);
 
 function isDoubleCas(first: Message, wrong: Message, run: Run): boolean {
   const restores = (one: Message) =>
@@ -188,6 +286,25 @@ function hasImpossibleError(wrong: Message): boolean {
 
 /** The checks of the headlines, which belong to the fact "example". */
 export const PROOF_HEADLINES: readonly Check[] = [
+  says(
+    "key {key}: no order explains operations {list}",
+    (run, { key, list }) => {
+      const named = itemsOf(list).map((op) => operation(run, op));
+      const shown = shownIn(run).filter((one) => named.includes(one));
+      return shown.length === named.length &&
+        json(shown[0]?.body.key) === key && areImpossible(shown, run);
+    },
+  ),
+  says(
+    "{reply} at {time} s, and then {rest}",
+    (run, { reply, time, rest: text }, claim) => {
+      const wrong = wrongIn(run);
+      const sighting = wrong && sightingAt(time, wrong, run);
+      return sighting && replyText(sighting) === reply &&
+        REVIVALS.some((check) => check(run, { ...claim, text }));
+    },
+  ),
+  ...REVIVALS,
   headline(
     "but a later <read|cas> at {node} found <nothing|a list without {element}> at {time2} s",
     provesLoss,
@@ -247,7 +364,7 @@ export const PROOF_CONTRASTS: readonly Check[] = [
       if (!witness || witness.dest !== node) return false;
       return wrong.body.type === "txn"
         ? lostKeys(witness, wrong, value).length > 0
-        : leftBy(witness) === value && outdates(witness, wrong, run);
+        : leftBy(witness) === value && precludes(witness, wrong, run);
     },
   ),
   expects(
@@ -333,8 +450,8 @@ export const PROOFS = {
       ),
       labels(
         "still in flight at the end",
-        (copy, { nodes }) =>
-          nodes.includes(copy.dest) && !isLost(copy) &&
+        (copy, { story }) =>
+          story.arrows.some(({ m }) => m === copy.m) && !isLost(copy) &&
           arrival(copy) === Infinity,
       ),
     ],

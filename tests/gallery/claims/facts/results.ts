@@ -18,7 +18,7 @@ import {
 } from "../queries.ts";
 import type { Message, Run } from "../run.ts";
 import { isAt, itemsOf, json, shows } from "../texts.ts";
-import { LOST_VALUE_HINT } from "./proofs.ts";
+import { isRefuted, LOST_VALUE_HINT, REVIVAL_NOTE } from "./proofs.ts";
 
 function offsetsOf({ body }: Message): Record<string, number> {
   return body.offsets as Record<string, number>;
@@ -190,29 +190,16 @@ export const RESULTS = {
     ],
   },
   "conflict": {
-    fact: "The operations on the register had these results, in this order.",
-    except: "that no order of concurrent operations fits",
+    fact:
+      "The operations on the register had these results, and no order explains those in the timeline.",
+    except: "the number of the other operations",
     checks: [
+      REVIVAL_NOTE,
       says(
-        "{node} {deed} for key {key} at {time} s, but {other} at {peer} had completed before",
+        "{node} {deed} for key {key} at {time} s, which fits no order of {count} other operation[s] on that key",
         (run, parts) => {
-          const [own, ...others] = onRegister(run, parts);
-          return own &&
-            others.some((one) =>
-              one.dest === parts.peer && registerText(one) === parts.other &&
-              arrival(one.reply) < own.t
-            );
-        },
-      ),
-      says(
-        "{node} {deed} for key {key} at {time} s, which fits no order of the concurrent operations, such as {other} at {peer}",
-        (run, parts) => {
-          const [own, ...others] = onRegister(run, parts);
-          return own &&
-            others.some((one) =>
-              one.dest === parts.peer && registerText(one) === parts.other &&
-              arrival(one.reply) >= own.t && one.t <= arrival(own.reply)
-            );
+          const [own] = onRegister(run, parts);
+          return own && isRefuted(own, run);
         },
       ),
       says(

@@ -38,19 +38,24 @@ const OVERLAPPING = { invokedAt: 0, completedAt: 100 };
 
 const UNKNOWN = { status: "info" } as const;
 
-Deno.test("registers: a conflict without a proof names the contradicting operation, and the source of the value", () => {
+Deno.test("registers: a conflict without a proof names its operations, and the sources of their values", () => {
   assertProblems(
-    check(write(1, UNKNOWN), read(1), cas(1, 2), cas(1, 3)),
-    "linearizable: not-linearizable, operations [3,2,0], keys [7], values [1,2,1]",
-    "key 7: no order explains its 4 operations; none got past operation 3, cas [1,3]",
+    check(
+      write(1, UNKNOWN),
+      read(1),
+      cas(1, 2, OVERLAPPING),
+      cas(1, 3, OVERLAPPING),
+    ),
+    "linearizable: not-linearizable, operations [2,3,0], keys [7], values [1,3,1]",
+    "key 7: no order explains operations 0, 2 and 3",
   );
 });
 
 Deno.test("registers: a wrong refusal without a proof is contradicted by the value that the register had", () => {
   assertProblems(
     check(write(2, UNKNOWN), read(2), write(1), cas(1, 3, refused(22))),
-    "linearizable: not-linearizable, operations [3,2,0], keys [7], values [1,1,2]",
-    "key 7: no order explains its 4 operations; none got past operation 3, cas [1,3], refused with error 22",
+    "linearizable: not-linearizable, operations [3,2,1,0], keys [7], values [1,1,2,2]",
+    "key 7: no order explains operations 0, 1, 2 and 3",
   );
   assertEquals(check(write(1), cas(1, 2, refused(20)))[0]?.values, [null, 1]);
   for (const code of [20, 22]) {

@@ -72,6 +72,18 @@ const SENTENCES: [
     "n0 acknowledged the cas of key 7 from 1 to 2, but n0 acknowledged a later cas from the older value 1",
   ],
   [
+    "a value returns after its unanswered write was seen",
+    [write(1, UNKNOWN), read(1), write(2), read(1)],
+    [3, 2, 0, 1],
+    "a read of key 7 at n1 found 1, and then n0 acknowledged the write of 2 to key 7, but a later read at n1 found 1 again",
+  ],
+  [
+    "a value returns after a cas has replaced it",
+    [write(1, UNKNOWN), read(1), cas(1, 2), cas(1, 3)],
+    [3, 2, 0],
+    "n0 acknowledged the cas of key 7 from 1 to 2, but n0 acknowledged a later cas from 1 again",
+  ],
+  [
     "a cas is refused wrongly",
     [write(2), write(1), cas(1, 3, refused(22))],
     [2, 1],
@@ -110,20 +122,30 @@ for (const [rule, steps, operations, text] of SENTENCES) {
   });
 }
 
-/** The unknown write could explain either read, but not both. */
-const NEEDS_SEARCH = [write(1, UNKNOWN), read(1), write(2), read(1)];
+/** The unknown write could explain the read or the refusal, but not both. */
+const NEEDS_SEARCH = [
+  write(2, UNKNOWN),
+  read(2),
+  write(1),
+  cas(1, 3, refused(22)),
+];
 
-Deno.test("a write with an unknown outcome prevents the proof of a stale read", () => {
+Deno.test("a write with an unknown outcome prevents the proof of a wrong refusal", () => {
   const { text, proof } = check(historyOf(NEEDS_SEARCH))!;
   assertEquals([text, proof], [
-    "key 7: no order explains its 4 operations; none got past operation 3, read 1",
+    "key 7: no order explains operations 0, 1, 2 and 3",
     undefined,
   ]);
 });
 
 Deno.test("a failure with a proof comes before one without", () => {
   const history = historyOf([...NEEDS_SEARCH, read(1, { key: 8 })]);
-  assertEquals(checkRegisters(history).map(({ keys }) => keys), [[8], [7]]);
+  assertEquals(
+    checkRegisters(history, undefined, { checkRefusals: true }).map((
+      { keys },
+    ) => keys),
+    [[8], [7]],
+  );
 });
 
 Deno.test("a later operation gives the proof if the first wrong one has none", () => {
@@ -170,7 +192,7 @@ Deno.test("a proof names an operation that no linearization can contain", async 
     assertEquals(found?.proof, proof?.kind);
     if (proof === undefined) return;
     kinds.add(proof.kind);
-    assert(proof.operations.length <= 3);
+    assert(proof.operations.length <= 5);
     // The proof needs no other read, and no other refusal.
     const isKept = (entry: HistoryEntry) =>
       proof.operations.includes(entry) ||

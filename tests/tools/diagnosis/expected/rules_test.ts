@@ -219,7 +219,7 @@ Deno.test("a request without success expected its reply, unless an error may be 
   );
   assertEquals(partsIn([refused], { ...facts, check: "linearizable" }), [
     undefined,
-    "the latest value",
+    "one order",
     "error 22",
   ]);
 });

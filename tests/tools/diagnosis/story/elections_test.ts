@@ -2,7 +2,10 @@
 import { assert, assertEquals } from "@std/assert";
 import { checkRegisters } from "../../../../lib/testing/checkers/linearizability.ts";
 import { wholeRunLines } from "../../../../lib/tools/diagnosis/story/whole_run.ts";
-import { cutOffText } from "../../../../lib/tools/diagnosis/words/event_words.ts";
+import {
+  cutOffText,
+  faultText,
+} from "../../../../lib/tools/diagnosis/words/event_words.ts";
 import { buildTimeline } from "../../../../lib/tools/report/story/events.ts";
 import type { CausedFault } from "../../../../lib/tools/runner/nemesis.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
@@ -10,7 +13,9 @@ import {
   LOST,
   type Run,
   type Script,
+  upTo,
 } from "../../../support/explain/scripted_run.ts";
+import type { Step } from "../../../support/checkers/history.ts";
 import { diagnosed, examined } from "../../../support/diagnosis/diagnosed.ts";
 import {
   crashed,
@@ -105,14 +110,17 @@ Deno.test("a lost write shows its copies, the leaders and their partitions, but 
   });
   assertEquals(timelineOf(result), [
     "n0 becomes the leader",
+    "until 0.600 s, 1 fault not shown",
     "until 2.000 s, a partition separates n1 from n0 and n2",
     "c1 → n0 write",
     "n0 → n1 append with the value 7 (lost)",
     "n0 → n1 append with the value 7 (delayed until 4.000 s)",
     "n0 → n2 append with the value 7",
     "n0 → c1 write_ok",
+    "until 3.000 s, 1 fault not shown",
     "until 6.000 s, a partition separates n0 from n1 and n2",
     "n1 becomes the leader",
+    "until 7.000 s, 1 fault not shown",
     "until 9.200 s, a partition separates n0 from n1 and n2",
     "c2 → n1 read",
     "n1 → c2 read_ok",
@@ -245,4 +253,89 @@ Deno.test("a partition that is not mutual keeps its longer description", () => {
     cutOffText({ kind: "partition", shape: "links", drops, at: 0, until: 1 }),
     "partition: n0 hears nothing from n1; n1 hears nothing from n2",
   );
+});
+
+Deno.test("a reordering is shown if it has held back a shown message, and otherwise counted", () => {
+  const scripted = {
+    kind: "reordering",
+    probability: 0.1,
+    at: 600,
+    until: 2000,
+  } as const;
+  const reordering = {
+    ...cutOff("n0", 600, 2000),
+    kind: scripted.kind,
+    scripted,
+  };
+  const rowWith = (travelMs: number) =>
+    timelineOf(lostWrite(
+      (run) => run.send("n0", "n1", COPY, { travelMs }),
+      { ...ledBy(["n0", 500]), causedFaults: [reordering] },
+    ))[1];
+  assertEquals(rowWith(5), "until 2.000 s, 1 fault not shown");
+  assertEquals(rowWith(3000), `until 2.000 s, ${faultText(scripted)}`);
+});
+
+/** Fails a run whose operations, one every second, are all on one key. */
+function conflictOf(
+  steps: readonly Step[],
+  between: Script = () => {},
+): TestResult {
+  const result = resultOf((run) => {
+    for (const [i, step] of steps.entries()) {
+      const { f: type, value } = step;
+      const request = { type, key: 7, value };
+      run.at(1000 * i).operation(
+        { key: 7, request, ...step },
+        () => between(run),
+      );
+    }
+  });
+  const history = result.history.map((entry) =>
+    entry.status === "info" ? { ...entry, completedAt: Infinity } : entry
+  );
+  const findings = checkRegisters(history);
+  return { ...result, history, outcome: "invalid", findings };
+}
+
+const OPEN_WRITE: Step = { f: "write", value: 7, status: "info" };
+const READ: Step = { f: "read", result: 7 };
+
+/** Returns a history whose unanswered writes explain all reads but one. Each operation is needed. */
+function oneReadTooMany(writes: number): Step[] {
+  const rounds = upTo(writes).flatMap((i) => [
+    { f: "write", value: 100 + i, node: `n${i + 1}` },
+    READ,
+  ]);
+  return [...upTo(writes).map(() => OPEN_WRITE), READ, ...rounds];
+}
+
+Deno.test("a timeline has all operations of a contradiction, even if they fill the screen", () => {
+  const steps = oneReadTooMany(5);
+  const { story } = diagnosed(conflictOf(steps)).diagnosis;
+  const requests = story.arrows.filter(({ src }) => src.startsWith("c"));
+  assertEquals(requests.map(({ operation }) => operation), upTo(steps.length));
+  assertEquals([story.drawnOperations.length, story.asides], [16, []]);
+});
+
+Deno.test("a timeline counts the operations of a contradiction that it leaves out", () => {
+  const { asides } = diagnosed(conflictOf(oneReadTooMany(6))).diagnosis.story;
+  assertEquals(asides.map(({ text }) => text), [
+    "the contradiction needs 3 more operations, not shown",
+  ]);
+});
+
+Deno.test("a revived value shows the first and the last time that its node passed the write on", () => {
+  const steps = [OPEN_WRITE, READ, { f: "write", value: 8 }, READ];
+  const result = conflictOf(steps, (run) => {
+    run.send("n0", "n1", { type: "forward", request: WRITE });
+    run.send("n1", "n2", COPY);
+  });
+  const { arrows, notes } = diagnosed(result).diagnosis.story;
+  const copies = arrows.filter(({ fields }) => fields === "with the value 7");
+  assertEquals(copies.map(({ type, atMs }) => [type, atMs]), [
+    ["forward", 0],
+    ["forward", 3000],
+  ]);
+  assert(notes.some(({ kind }) => kind === "conflict"));
 });

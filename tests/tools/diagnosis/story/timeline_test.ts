@@ -47,7 +47,7 @@ const twoMessages: Script = (
   run,
 ) => [run.at(10).send("n0", "n1"), run.at(20).send("n0", "n1")];
 
-Deno.test("periods: a crash counts if it overlaps the messages of its node", () => {
+Deno.test("periods: a crash is shown if it overlaps the messages of its node, and counted if it overlaps others", () => {
   const faults = [
     crashFault("n0", 1, 9),
     crashFault("n0", 9, 10),
@@ -70,10 +70,16 @@ Deno.test("periods: a crash counts if it overlaps the messages of its node", () 
       text: "Gyre kills n1",
       end: undefined,
     },
+    {
+      kind: "fault",
+      fromMs: 11,
+      text: "1 fault not shown",
+      end: { atMs: 12, text: "end of the 1 fault not shown" },
+    },
   ]);
 });
 
-Deno.test("periods: only three faults are drawn", () => {
+Deno.test("periods: three faults are drawn, and the others are counted until their end", () => {
   const periods = periodsAmong(
     twoMessages,
     upTo(5).map((i) => crashFault("n0", 11 + i, 12 + i)),
@@ -81,13 +87,12 @@ Deno.test("periods: only three faults are drawn", () => {
   assertEquals(periods.slice(3), [{
     kind: "fault",
     fromMs: 14,
-    text: "from here on, 2 faults not drawn",
-    isMoment: true,
-    isOptional: true,
+    text: "2 faults not shown",
+    end: { atMs: 16, text: "end of the 2 faults not shown" },
   }]);
 });
 
-Deno.test("periods: a pause is optional unless it has held up a shown message", () => {
+Deno.test("periods: a pause is only counted unless it has held up a shown message", () => {
   const pause = (node: string, fromMs: number, untilMs: number) =>
     periodsAmong((run) => {
       run.at(10).send("n0", "n1", {});
@@ -99,11 +104,11 @@ Deno.test("periods: a pause is optional unless it has held up a shown message", 
       nodes: [node],
       drops: {},
     }])
-      .map(({ text, isOptional }) => [text, isOptional]);
-  assertEquals(pause("n1", 10, 15), [["Gyre pauses n1", undefined]]);
-  assertEquals(pause("n1", 5, 10), [["Gyre pauses n1", undefined]]);
-  assertEquals(pause("n0", 10, 15), [["Gyre pauses n0", true]]);
-  assertEquals(pause("n1", 15, 25), [["Gyre pauses n1", true]]);
+      .map(({ text }) => text);
+  assertEquals(pause("n1", 10, 15), ["Gyre pauses n1"]);
+  assertEquals(pause("n1", 5, 10), ["Gyre pauses n1"]);
+  assertEquals(pause("n0", 10, 15), ["1 fault not shown"]);
+  assertEquals(pause("n1", 15, 25), ["1 fault not shown"]);
 });
 
 Deno.test("periods: a partition counts during a message between shown nodes, or if it cut one in flight", () => {
@@ -118,7 +123,7 @@ Deno.test("periods: a partition counts during a message between shown nodes, or 
       untilUs: fromMs * 1000 + 2000,
       nodes: [],
       drops,
-    }]).map((period) => period.drops);
+    }]).map(({ drops }) => drops).filter(Boolean);
   const cut = { n1: ["n0"] };
   assertEquals(dropsWith(10, { n1: ["n0", "n2"], n2: ["n0"], n0: ["n2"] }), [
     cut,
@@ -130,6 +135,22 @@ Deno.test("periods: a partition counts during a message between shown nodes, or 
     dropsWith(7, cut, LOST),
     dropsWith(11, { n0: ["n1"] }, LOST),
   ], [[], [], [], []]);
+});
+
+Deno.test("periods: a partition is counted only if the nodes send each other messages", () => {
+  const partition = {
+    ...crashFault("n0", 5, 15),
+    kind: "partition",
+    drops: { n2: ["n0"] },
+  } as const;
+  const textsWith = (dest: string) =>
+    periodsAmong((run) => run.at(10).send("n0", dest), [partition]).map((
+      { text },
+    ) => text);
+  assertEquals([textsWith("n1"), textsWith("lin-kv")], [
+    ["1 fault not shown"],
+    [],
+  ]);
 });
 
 function asidesWith(logs: LogLine[], isShort = false): string[] {
@@ -222,6 +243,17 @@ Deno.test("whole run: plain steps are dropped before losses and errors", () => {
     "Left out: 7 other lines.",
   ]);
   assertStringIncludes(lines[1] ?? "", "n0 sent tell to n1, lost reply: error");
+});
+
+Deno.test("whole run: a late message says so, and isn't folded with prompt ones", () => {
+  const script: Script = (run) => {
+    for (const value of upTo(4)) run.send("n0", "n1", { value });
+    run.send("n0", "n1", {}, { travelMs: Infinity });
+    run.reply(run.ask("n1", "n2"), {}, { travelMs: 3000 });
+  };
+  const lines = timeline(script, [], 4).join("\n");
+  assertStringIncludes(lines, "n0 sent tell to n1, still in flight at the end");
+  assertStringIncludes(lines, "reply: tell_ok, delayed until 3.000 s");
 });
 
 Deno.test("whole run: a burst of log lines is cut after eight", () => {
@@ -332,7 +364,10 @@ const PAUSE = {
 } as const;
 
 Deno.test("periods: any other fault has its own description and end", () => {
-  const [period] = periodsAmong(twoMessages, [PAUSE]);
+  const [period] = periodsAmong(
+    (run) => [run.at(10).send("n0", "n1"), run.at(11).send("n0", "n1")],
+    [PAUSE],
+  );
   assertEquals([period?.node, period?.end], ["n1", {
     atMs: 12,
     text: "the pause ends",

@@ -59,6 +59,15 @@ Deno.test("sequence: a row has a radio button, a time, a caption and an arrow", 
   ]);
 });
 
+Deno.test("sequence: a delayed arrow ends before its receiver, and says why", () => {
+  const labels = [{ kind: "delayed", text: "delayed until 4.000 s" }] as const;
+  const { text } = sequence([arrow(1, "n0", "n1", { labels })], []);
+  assertEquals(all(text, /class="arrow (.*?)" style="(.*?)"/g), [
+    "right  delayed left:25%;width:25.0%",
+  ]);
+  assertEquals(all(text, /<em>(.*?)</g), ["delayed until 4.000 s"]);
+});
+
 Deno.test("sequence: an arrow has a direction, and a lost one ends before its receiver", () => {
   const { text } = sequence([
     arrow(1, "n0", "n1", { isLost: true }),

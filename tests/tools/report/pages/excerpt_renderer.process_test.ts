@@ -92,7 +92,7 @@ Deno.test("a selected message shows its times, and why it has no code", async ()
     ], [
       "sent at 3.000 s, lost",
       "Gyre doesn't know which line sent this message.",
-    ], ["sent at 4.000 s", ""]],
+    ], ["sent at 4.000 s, never arrived", ""]],
   );
   assertEquals(
     style.split("}")[0],

@@ -30,7 +30,7 @@ Deno.test("selection: each message has a view with its body and its code, which 
   const { views, style } = await viewsOf({ senders: ["a.py"] }, {});
   assertEquals(
     views[0]?.text,
-    `<div class="view" data-message="0"><p><b>n0 → n1</b> <span class="soft">sent at 0.000 s</span></p>
+    `<div class="view" data-message="0"><p><b>n0 → n1</b> <span class="soft">sent at 0.000 s, never arrived</span></p>
 <pre>&lt;a></pre>
 <p class="soft"></p>
 a.py</div>`,

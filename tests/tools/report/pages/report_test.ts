@@ -299,10 +299,11 @@ Deno.test("the diagram says if it leaves out faults", async () => {
     { f: "add", value: 7 },
     { f: "read", result: [], final: true, invokedAt: 9000, completedAt: 9001 },
   ], { messages, messageCount: messages.length, causedFaults }));
-  assertEquals(rowsOf(html).slice(-4, -1), [
+  assertEquals(rowsOf(html).slice(-5, -1), [
     "Gyre kills n0",
     "n0 restarts",
-    "from here on, 2 faults not drawn",
+    "2 faults not shown",
+    "end of the 2 faults not shown",
   ]);
 });
 

@@ -136,9 +136,8 @@ Deno.test("layout: the timeline has all events, however long the source is", () 
   assertEquals([count(/tell/), count(/\|/)], [40, 9]);
 });
 
-Deno.test("layout: only --verbose shows optional events and the lists of notes", () => {
+Deno.test("layout: only --verbose shows the lists of notes", () => {
   const run = failure({
-    periods: [{ kind: "fault", fromMs: 0, text: "idle", isOptional: true }],
     notes: [note("Also", "Two races.", { list: ["race"] })],
     remarks: [note("Hint", "Three.", { rows: ["One."], list: ["races"] })],
   });
@@ -148,7 +147,6 @@ Deno.test("layout: only --verbose shows optional events and the lists of notes",
     "  One. --verbose lists them all.",
   ]);
   assertEquals(lines(run, VERBOSE).filter(Boolean), [
-    "    0.000 s  idle",
     "Also: Two races.",
     "race",
     "Hint: Three.",
