@@ -228,3 +228,15 @@ Deno.test("listing: an id that may be unset doesn't make a message the reply to 
     listed({}, exchangeWithUnsetIds(fate)).join().includes("n1 replied");
   assertEquals([showsReply({}), showsReply(LOST)], [true, false]);
 });
+
+Deno.test("listing: the arrival of a slow message says when it was sent", () => {
+  const linesAt = (atMs: number) =>
+    listed({ ends: ["n1"] }, [
+      {
+        ...send(1000, "n0", "n1", { type: "tell" }),
+        arrived: [atMs],
+      } as StoredEvent,
+    ]);
+  assertEquals(linesAt(1005), ["1.005 s n1 got tell from n0"]);
+  assertEquals(linesAt(4000), ["4.000 s n1 got tell from n0, sent at 1.000 s"]);
+});

@@ -100,7 +100,7 @@ function isIdlePause(fault: Fault, messages: Messages): boolean {
  * shown leader, and the one at the end.
  */
 function electionPeriods(result: TestResult, messages: Messages): Period[] {
-  const { causedFaults, leadership, nodes = [] } = result;
+  const { causedFaults, leadership } = result;
   const faults = plainFaults(causedFaults);
   const span = spanOf(result, messages);
   const { untilMs } = span;
@@ -119,7 +119,9 @@ function electionPeriods(result: TestResult, messages: Messages): Period[] {
   const shown = candidates.filter((fault) => !middle.includes(fault));
   const periods = [
     // A leader may have no lane, so a partition keeps the links of all nodes.
-    ...shown.flatMap((fault) => faultPeriod(fault, nodes, cutOffText) ?? []),
+    ...shown.flatMap((fault) =>
+      faultPeriod(fault, undefined, cutOffText) ?? []
+    ),
     ...leaderPeriods(takeovers, listParticipants(messages)),
   ];
   const others = faults.filter((fault) => !shown.includes(fault));
@@ -211,12 +213,12 @@ function findCuttingPartition(
 }
 
 /**
- * Describes a fault. A partition is reduced to the links between the shown
- * lanes, and is left out if it cuts none of them.
+ * Describes a fault. If `lanes` are given, a partition is reduced to the links
+ * between them, and is left out if it cuts none of those.
  */
 function faultPeriod(
   fault: Fault,
-  lanes: readonly string[],
+  lanes: readonly string[] | undefined,
   describe: (partition: Fault) => string = faultText,
 ): Period | undefined {
   const { kind, at: fromMs, until } = fault;
@@ -227,7 +229,8 @@ function faultPeriod(
   if (kind === "crash") return { ...period, text: `Gyre kills ${node}` };
   if (kind === "pause") return { ...period, text: `Gyre pauses ${node}` };
   if (kind !== "partition") return { ...period, text: faultText(fault) };
-  const drops = keepShownLinks(fault.drops ?? {}, lanes);
+  const links = fault.drops ?? {};
+  const drops = lanes ? keepShownLinks(links, lanes) : links;
   if (Object.keys(drops).length === 0) return undefined;
   return { ...period, text: describe({ ...fault, drops }), drops };
 }

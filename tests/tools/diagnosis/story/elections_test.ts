@@ -50,7 +50,8 @@ function ledBy(
     node,
     atUs: atMs * 1000,
   }));
-  return { nodes: NODES, leadership: { heartbeatType: "append", takeovers } };
+  // A simulation's result doesn't list its nodes.
+  return { leadership: { heartbeatType: "append", takeovers } };
 }
 
 function beat(run: Run, leader: string, follower: string): void {
