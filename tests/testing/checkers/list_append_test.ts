@@ -1,7 +1,8 @@
 /** The checker for transactions over lists. */
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import type { ConsistencyModel } from "../../../lib/testing/checkers/consistency.ts";
 import { checkListAppend } from "../../../lib/testing/checkers/list_append.ts";
+import { Random } from "../../../lib/util/random.ts";
 import { append, r, txn } from "../../support/checkers/txn_steps.ts";
 import { historyOf, type Step } from "../../support/checkers/history.ts";
 import {
@@ -186,6 +187,45 @@ Deno.test("lists: a cycle of appends names the reads that show their order", () 
     kind === "cycle"
   );
   assertEquals(cycle?.operations?.toSorted(), [0, 1, 3, 4]);
+});
+
+/** Runs transactions one by one on lists that insert an element anywhere after their last read. */
+function playCarelessLists(seed: number): Step[] {
+  const random = new Random(seed, "lists");
+  const lists = [7, 8].map((key) => ({
+    key,
+    elements: [] as number[],
+    readCount: 0,
+  }));
+  return Array.from({ length: 8 }, (_, element) =>
+    txn(lists.flatMap((list) => {
+      const { key, elements, readCount } = list;
+      if (random.chance(0.3)) return [];
+      if (random.chance(0.3)) {
+        list.readCount = elements.length;
+        return [r(key, [...elements])];
+      }
+      const offset = random.int(elements.length - readCount + 1);
+      elements.splice(readCount + offset, 0, element);
+      return [append(key, element)];
+    })));
+}
+
+Deno.test("lists: the operations of a cycle need no other reply to be impossible", () => {
+  const findCycle = (steps: Step[]) =>
+    check("strict-serializable", ...steps).find(({ kind }) => kind === "cycle");
+  let cycles = 0;
+  for (let seed = 0; seed < 200; seed++) {
+    const steps = playCarelessLists(seed);
+    const shown = findCycle(steps)?.operations;
+    if (shown === undefined) continue;
+    cycles++;
+    const unanswered = steps.map((step, i): Step =>
+      shown.includes(i) ? step : { ...step, status: "info", result: undefined }
+    );
+    assert(findCycle(unanswered), `seed ${seed}`);
+  }
+  assert(cycles > 50);
 });
 
 Deno.test("lists: a transaction may read between its own appends", () => {

@@ -63,7 +63,7 @@ function sortBySuspicion(
   return [...begun.reverse(), ...accesses.filter(isLater)];
 }
 
-/** Takes twice as many operations each time, until they are impossible. */
+/** Takes twice as many operations each time, until they are impossible. That finds the first conflict, and not a later one. */
 function takeUntil(isImpossible: Test, suspects: Access[]): Access[] {
   for (let count = 1; count < suspects.length; count *= 2) {
     const taken = suspects.slice(0, count);

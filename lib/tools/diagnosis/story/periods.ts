@@ -66,10 +66,12 @@ function faultPeriods(result: TestResult, messages: Messages): Period[] {
     .filter((fault) => faultPeriod(fault, lanes) !== undefined)
     .slice(0, MAX_FAULTS);
   const periods = shown.flatMap((fault) => faultPeriod(fault, lanes) ?? []);
-  // A partition can't matter to nodes that never send each other a message.
-  const hasPeers = result.messages.some(isBetweenNodes);
+  // Partitions can't matter if the nodes never talk, unless they cut off a service.
+  const countsPartitions = result.messages.some((message) =>
+    isBetweenNodes(message) || message.lost === "partition"
+  );
   const others = faults.filter((fault) =>
-    !shown.includes(fault) && (hasPeers || fault.kind !== "partition")
+    !shown.includes(fault) && (countsPartitions || fault.kind !== "partition")
   );
   return [
     ...periods,

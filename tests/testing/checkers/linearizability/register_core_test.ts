@@ -190,3 +190,13 @@ Deno.test("a revived value needs the operation that replaced its older writes", 
   // The first read may have found the older write.
   assertEquals(named(write(1), ...twice), undefined);
 });
+
+Deno.test("a write with an unknown outcome stays open after its error", () => {
+  const failed = write(1, { ...UNKNOWN, code: 0, completedAt: 1 });
+  assertEquals(named(failed, write(2), read(1), write(3), read(1)), [
+    4,
+    3,
+    0,
+    2,
+  ]);
+});

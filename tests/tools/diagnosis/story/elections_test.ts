@@ -277,6 +277,14 @@ Deno.test("a reordering is shown if it has held back a shown message, and otherw
   assertEquals(rowWith(3000), `until 2.000 s, ${faultText(scripted)}`);
 });
 
+Deno.test("a partition is not shown only because a message was slow during it", () => {
+  const rows = timelineOf(lostWrite(
+    (run) => run.send("n0", "n1", COPY, { travelMs: 3000 }),
+    { ...ledBy(["n0", 500]), causedFaults: [cutOff("n2", 600, 2000)] },
+  ));
+  assertEquals(rows[1], "until 2.000 s, 1 fault not shown");
+});
+
 /** Fails a run whose operations, one every second, are all on one key. */
 function conflictOf(
   steps: readonly Step[],
