@@ -31,6 +31,7 @@ Deno.test("Python passes ruff format, ruff check and mypy --strict", async () =>
   const others = [
     "tests/end_to_end/exercise",
     "tests/end_to_end/mutants",
+    "tests/fixtures/consensus",
     "tests/fixtures/python_styles",
     "tests/fixtures/races",
     "tests/fixtures/raft",
