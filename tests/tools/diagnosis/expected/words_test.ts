@@ -22,7 +22,15 @@ function check(rules: Expectations, cases: Case[]) {
   for (const [kind, values, steps, expected] of cases) {
     const history = historyOf(steps);
     const [first, other] = [history[0]!, history.at(-1)!];
-    const words = rules[kind]!({ check: "", first, other, key: "k", values });
+    const others = history.slice(1);
+    const words = rules[kind]!({
+      check: "",
+      first,
+      other,
+      others,
+      key: "k",
+      values,
+    });
     const text = words && [
       words.expected,
       words.rule,
