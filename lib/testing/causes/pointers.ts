@@ -19,6 +19,7 @@
  * - `missed`: a peer sent it to the node that replied wrongly, but it was lost.
  * - `access`: it is the request to a service that the cause names.
  * - `breach`: it is the step that led to a broken rule of Raft.
+ * - `repeated`: nodes kept sending such messages, while their cluster served no request.
  * - `last`: the node sent it while handling a request that it never answered.
  * - `kept`: it is an RPC whose callback the node never removed.
  * - `slow`: it was the slowest hop of the value that spread most slowly.
@@ -40,6 +41,7 @@ export type Role =
   | "missed"
   | "access"
   | "breach"
+  | "repeated"
   | "last"
   | "kept"
   | "slow"
@@ -66,6 +68,7 @@ export interface Label {
     | "ignored-conflict"
     | "stale-read"
     | "breaks-raft"
+    | "kept-sending"
     | "exceeds-sum";
   text: string;
 }

@@ -30,6 +30,8 @@
  * Found while the nodes run:
  * - `no-progress`: a healthy node did not answer the requests sent after the faults.
  *   That node is first in `nodes`; any others were unreachable during `period`.
+ * - `no-recovery`: after forced elections, the cluster took no write and returned it
+ *   during `period`, although the network was whole.
  * - `data-race`: a program's race detector reported a data race.
  * - `no-set-up`: a node did not answer `init`, or the workload's first request.
  * - `unsupported`: a node has no handler for a `type` of request.
@@ -60,6 +62,7 @@ export type FindingKind =
   | "no-final-read"
   | "unchecked"
   | "no-progress"
+  | "no-recovery"
   | "data-race"
   | "no-set-up"
   | "unsupported"

@@ -4,20 +4,29 @@
  */
 import { Random } from "../../util/random.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
+import type { HistoryEntry } from "../checkers/history.ts";
 import type {
   FaultWindow,
   MessageFault,
   PartitionFault,
 } from "../trace/fault.ts";
 import { Answers } from "./answers.ts";
+import type { KeyRequest } from "./key_request.ts";
 import { LateMessages } from "./late_messages.ts";
-import {
-  type Leadership,
-  LeaderWatch,
-  type Move,
-  type PeerMessage,
-} from "./leader_watch.ts";
-import type { CutStep, ElectionPlan, RequestStep, Step } from "./plan.ts";
+import type { Leadership, PeerMessage } from "./leader_watch.ts";
+import type {
+  ClientStep,
+  CutStep,
+  ElectionPlan,
+  ProbeStep,
+  RequestStep,
+  RestartStep,
+  Step,
+} from "./plan.ts";
+import { type OnEnded, Probe } from "./probe.ts";
+import { Roles } from "./roles.ts";
+import type { Stall } from "./stall.ts";
+import { type Wait, Waiter, type Waiting } from "./waits.ts";
 
 /** The longest waits, as multiples of the time of an election. */
 const PATIENCE = {
@@ -29,18 +38,38 @@ const PATIENCE = {
   repliesWithDelays: 1,
   /** A leader may repair a log by only one entry for each heartbeat. */
   replies: 5,
+  follower: 1,
+  /** A probe that may fail. */
+  optionalProbe: 10,
+  /** A probe that must succeed. `#allowRecoveryMs` adds to it. */
+  recovery: 60,
+  /** The repair of one entry of a log, which takes at most one heartbeat. */
+  entry: 0.5,
 };
-/** A run ends after this many waits in a row that no new leader has ended. */
+/** After this many waits in a row that no new leader has ended, a run skips to its next probe. */
 const MAX_VAIN_WAITS = 3;
 /** The time that a node gets for its last reply even if it is cut off, in ms. */
 const LAST_REPLY_MS = 50;
 /** The time in which released messages arrive before a partition begins, in ms. */
 const ARRIVAL_MS = 1;
 
-/** A fault that a step has caused. */
+/**
+ * The time between a reply and the next request, in ms. Without it, the two would
+ * count as concurrent, and a stale read could pass.
+ */
+const SEQUENCE_MS = 0.1;
+
+/** A fault of the network that a step has caused. */
 export type ChosenFault =
   | PartitionFault
   | MessageFault & { kind: "reordering" };
+
+/** A request, its receiver, and the step that it stems from. */
+export interface ChosenRequest {
+  request: KeyRequest;
+  node: string;
+  step: RequestStep;
+}
 
 /** The cluster in which a plan is played. */
 export interface ChasedCluster {
@@ -53,58 +82,63 @@ export interface ChasedCluster {
   begin(fault: ChosenFault): void;
   /** Ends the fault of this kind, if one is active. */
   end(kind: ChosenFault["kind"]): void;
-  /** Sends a request from an idle client. Calls `onEnded` when the client stops waiting. */
-  request(step: RequestStep, node: string, onEnded: () => void): void;
-}
-
-/** A wait that ends when its condition holds, or else after its time. */
-interface Wait {
-  maxMs: number;
-  until?: () => boolean;
+  /** Sends a request from an idle client. */
+  request(chosen: ChosenRequest, onEnded: OnEnded): void;
+  /** Kills a node unless it is down, and starts it again. Calls `onReady` when it has been set up. */
+  restart(node: string, onReady: () => void): void;
+  /** Returns the time at which the faults from outside the plan are over, in ms. */
+  calmFromMs(): number;
+  /** Whether the nodes must survive the faults so far. Without a disk, they needn't survive a crash. */
+  mustRecover(): boolean;
 }
 
 /** Takes the steps of one plan, each as soon as the cluster is ready for it. */
 export class Chase {
+  /** Set if the cluster has failed a probe that it had to pass. That ends the run. */
+  stall: Stall | undefined;
+  /** The final reads that have ended. */
+  readonly finalReads: HistoryEntry[] = [];
+  /** The step that is waiting for its turn. */
+  nextStep: Step | undefined;
   readonly #plan: ElectionPlan;
   readonly #cluster: ChasedCluster;
-  readonly #watch: LeaderWatch;
+  readonly #roles: Roles;
   readonly #answers = new Answers();
   readonly #messages: LateMessages;
+  readonly #waiter: Waiter;
   #electionMs: number;
-  /** The isolated nodes. The first is the one at which the cut was aimed. */
-  #cutOff: readonly string[] = [];
-  /** The nodes that have taken over, and were not cut off since. The latest is last. */
-  #leaders: string[] = [];
-  /** The time after which steps go on without a leader, in µs. */
-  #leaderDueUs = 0;
+  #startMs = 0;
+  /** The time after which steps go on without a leader, in ms. */
+  #leaderDueMs = 0;
   /** The number of waits in a row that no new leader has ended. */
   #vainWaits = 0;
   /** The requests since the last cut that a connected node has yet to answer. */
-  readonly #open = new Set<RequestStep>();
-  /** Ends the present wait if its condition holds. */
-  #checkWait: () => void = () => {};
+  readonly #open = new Set<ClientStep>();
+  #requestCount = 0;
+  #lastKey: number;
+  #hasPassedProbe = false;
 
   constructor(plan: ElectionPlan, cluster: ChasedCluster) {
+    const roles = new Roles(cluster.nodeIds);
     this.#plan = plan;
     this.#cluster = cluster;
     this.#electionMs = plan.electionMs;
-    this.#watch = new LeaderWatch(cluster.nodeIds.length);
+    this.#lastKey = plan.keyCount;
+    this.#roles = roles;
+    this.#waiter = new Waiter(cluster.time);
     this.#messages = new LateMessages(cluster.time, {
-      isCutOff: (node) => this.#cutOff.includes(node),
-      hasLeader: () => this.#leader !== undefined,
+      isCutOff: (node) => roles.isCutOff(node),
+      hasLeader: () => roles.leader !== undefined,
     });
   }
 
   /** The leaders so far. */
   get leadership(): Leadership {
-    return this.#watch.leadership;
+    return this.#roles.leadership;
   }
 
-  get #leader(): string | undefined {
-    // A leader that returns before it was replaced is still the leader.
-    const latest = this.leadership.takeovers.slice(-1).map(({ node }) => node);
-    return [...this.#leaders, ...latest]
-      .findLast((node) => !this.#cutOff.includes(node));
+  get #nowMs(): number {
+    return this.#cluster.time.nowUs() / 1000;
   }
 
   /** Whether the nodes had a leader, but no longer elect one, so that nothing new happens. */
@@ -115,73 +149,62 @@ export class Chase {
 
   /** Starts the plan. Calls `onEnd` after its last step, and the wait for its replies. */
   start(onEnd: () => void): void {
-    this.#resume(this.#play(), onEnd);
+    this.#startMs = this.#nowMs;
+    this.#waiter.run(this.#play(), onEnd);
   }
 
   /** Calls `deliver` when a message is to arrive. Only those between two nodes wait. */
   route(message: PeerMessage, deliver: () => void): void {
     const { time, nodeIds } = this.#cluster;
+    const roles = this.#roles;
     const { src, dest } = message;
     const isToPeer = src !== dest && nodeIds.includes(src) &&
       nodeIds.includes(dest);
     if (!isToPeer) return deliver();
     const labelled = this.#answers.label(message);
-    if (this.#cutOff.includes(src)) this.#watch.seeCutOff(labelled);
-    else this.#followMove(src, this.#watch.see(labelled, time.nowUs()));
+    const move = roles.see(labelled, time.nowUs());
+    if (move) this.#messages.onMove(src, move);
     const arrive = () => {
-      const isLost = this.#cutOff.includes(src) !== this.#cutOff.includes(dest);
+      const isLost = roles.isCutOff(src) !== roles.isCutOff(dest);
       if (!isLost) this.#answers.noteArrival(labelled);
       deliver();
     };
     this.#messages.send({ ...labelled, deliver: arrive });
-    this.#checkWait();
+    this.#waiter.check();
   }
 
-  #followMove(node: string, move: Move | undefined): void {
-    if (move === "takeover") this.#leaders.push(node);
-    if (move) this.#messages.onMove(node, move);
-  }
-
-  /**
-   * Runs steps up to the next wait. The simulator's clock doesn't wait for
-   * promises, so the steps are a generator.
-   */
-  #resume(steps: Iterator<Wait, void>, onEnd: () => void): void {
-    let next = steps.next();
-    while (next.done !== true && next.value.until?.()) next = steps.next();
-    if (next.done === true) return onEnd();
-    const { time } = this.#cluster;
-    const { maxMs, until } = next.value;
-    const resume = () => {
-      this.#checkWait = () => {};
-      this.#resume(steps, onEnd);
-    };
-    const dueUs = time.nowUs() + Math.round(maxMs * 1000);
-    const cancel = time.schedule(dueUs, resume);
-    this.#checkWait = () => {
-      if (!until?.()) return;
-      this.#checkWait = () => {};
-      cancel();
-      // A node or a client is still handling the event that has ended the wait.
-      time.schedule(time.nowUs(), resume);
-    };
-  }
-
-  *#play(): Generator<Wait, void> {
+  *#play(): Waiting {
     yield* this.#awaitFirstLeader();
     for (const step of this.#plan.steps) {
       if (needsLeader(step)) yield* this.#awaitLeader();
-      if (this.#isStuck) break;
-      if (step.awaitsReplies) yield this.#awaitReplies();
+      if (this.#isStuck && step.kind !== "probe") continue;
+      this.nextStep = step;
+      if (step.awaits === "replies") yield* this.#awaitReplies();
+      if (step.awaits === "follower") yield this.#awaitFollower();
       if (step.pauseMs > 0) yield { maxMs: step.pauseMs };
-      if (step.kind === "cut") yield* this.#cut(step);
-      else if (step.kind === "delay") this.#delay(step.share);
-      else this.#request(step);
+      yield* this.#take(step);
+      if (this.stall) return;
     }
-    yield this.#awaitReplies();
+    yield* this.#awaitReplies();
     yield { maxMs: LAST_REPLY_MS };
     this.#delay(0);
     this.#cluster.end("partition");
+  }
+
+  *#take(step: Step): Waiting {
+    switch (step.kind) {
+      case "request":
+        return this.#request(step);
+      case "probe":
+        return yield* this.#probe(step);
+      case "cut":
+        return yield* this.#cut(step);
+      case "delay":
+        this.#messages.areBrief = step.isBrief;
+        return this.#delay(step.share);
+      case "restart":
+        return yield* this.#restart(step);
+    }
   }
 
   /**
@@ -189,32 +212,50 @@ export class Chase {
    * that time. The first election may begin at once, but later ones begin only
    * after some missed heartbeats.
    */
-  *#awaitFirstLeader(): Generator<Wait, void> {
-    const startUs = this.#cluster.time.nowUs();
+  *#awaitFirstLeader(): Waiting {
+    const roles = this.#roles;
     yield {
       maxMs: PATIENCE.firstLeader * this.#electionMs,
-      until: () => this.#leader !== undefined,
+      until: () => roles.leader !== undefined,
     };
-    this.#watch.stopLearning();
-    if (this.#leader === undefined) return;
-    const waitedMs = (this.#cluster.time.nowUs() - startUs) / 1000;
-    this.#electionMs = Math.max(this.#electionMs, waitedMs);
+    roles.stopLearning();
+    if (roles.leader === undefined) return;
+    this.#electionMs = Math.max(this.#electionMs, this.#nowMs - this.#startMs);
   }
 
-  *#awaitLeader(): Generator<Wait, void> {
-    const maxMs = (this.#leaderDueUs - this.#cluster.time.nowUs()) / 1000;
-    if (maxMs <= 0 || this.#leader !== undefined) return;
-    yield { maxMs, until: () => this.#leader !== undefined };
-    this.#vainWaits = this.#leader === undefined ? this.#vainWaits + 1 : 0;
-    this.#leaderDueUs = 0;
+  /** Starts the time in which the nodes are expected to elect a leader. */
+  #expectElection(): void {
+    const patience = this.leadership.heartbeatType === undefined
+      ? PATIENCE.unknownLeader
+      : PATIENCE.nextLeader;
+    this.#leaderDueMs = this.#nowMs + patience * this.#electionMs;
   }
 
-  #awaitReplies(): Wait {
+  *#awaitLeader(): Waiting {
+    const hasLeader = () => this.#roles.leader !== undefined;
+    const maxMs = this.#leaderDueMs - this.#nowMs;
+    if (maxMs <= 0 || hasLeader()) return;
+    yield { maxMs, until: hasLeader };
+    this.#vainWaits = hasLeader() ? 0 : this.#vainWaits + 1;
+    this.#leaderDueMs = 0;
+  }
+
+  *#awaitReplies(): Waiting {
     const hasDelays = this.#messages.share > 0;
     const patience = hasDelays ? PATIENCE.repliesWithDelays : PATIENCE.replies;
-    return {
+    yield {
       maxMs: patience * this.#electionMs,
       until: () => this.#open.size === 0,
+    };
+    yield { maxMs: SEQUENCE_MS };
+  }
+
+  #awaitFollower(): Wait {
+    const roles = this.#roles;
+    roles.lastFollower = undefined;
+    return {
+      maxMs: PATIENCE.follower * this.#electionMs,
+      until: () => roles.lastFollower !== undefined,
     };
   }
 
@@ -229,76 +270,126 @@ export class Chase {
     });
   }
 
-  *#cut(step: CutStep): Generator<Wait, void> {
-    const { time, nodeIds } = this.#cluster;
-    const cutOff = this.#chooseMinority(step);
-    this.#messages.beforeCut(step.seed, step);
+  *#cut(step: CutStep): Waiting {
+    const cutOff = this.#roles.chooseMinority(step);
+    this.#messages.beforeCut(step);
     yield { maxMs: ARRIVAL_MS };
-    this.#cutOff = cutOff;
-    this.#leaders = this.#leaders.filter((node) => !cutOff.includes(node));
+    this.#isolate(cutOff);
+    this.#messages.afterCut(step);
+  }
+
+  /** Replaces the partition. */
+  #isolate(cutOff: readonly string[]): void {
+    this.#roles.noteCut(cutOff);
     this.#open.clear();
-    const patience = this.leadership.heartbeatType === undefined
-      ? PATIENCE.unknownLeader
-      : PATIENCE.nextLeader;
-    this.#leaderDueUs = time.nowUs() + patience * this.#electionMs * 1000;
+    this.#expectElection();
     this.#cluster.end("partition");
     if (cutOff.length === 0) return;
-    const drops = separate(cutOff, nodeIds);
     this.#cluster.begin({
       kind: "partition",
       shape: "links",
-      drops,
+      drops: separate(cutOff, this.#cluster.nodeIds),
       ...this.#fromNow(),
     });
   }
 
   #fromNow(): FaultWindow {
-    return { at: this.#cluster.time.nowUs() / 1000, until: Infinity };
+    return { at: this.#nowMs, until: Infinity };
   }
 
-  #chooseMinority({ isolates, seed }: CutStep): string[] {
-    const { nodeIds } = this.#cluster;
-    const random = new Random(seed, "nodes");
-    const leader = this.#leaderOrGuess(random);
-    const followers = random.shuffle(nodeIds.filter((id) => id !== leader));
-    const largestMinority = Math.floor((nodeIds.length - 1) / 2);
-    const preferred = {
-      "leader": [leader],
-      "leader-and-followers": [leader, ...followers],
-      "followers": followers,
-      "nobody": [],
-    };
-    return preferred[isolates].slice(0, largestMinority);
+  *#restart(step: RestartStep): Waiting {
+    const roles = this.#roles;
+    if (step.victim === "voter") {
+      const maxMs = Math.max(0, this.#leaderDueMs - this.#nowMs);
+      yield { maxMs, until: () => roles.hasVoter || !!roles.leader };
+    }
+    const node = roles.chooseVictim(step);
+    if (node === undefined) return;
+    if (step.victim === "leader") {
+      this.#open.clear();
+      this.#expectElection();
+      this.#messages.tieUntilRestart();
+    }
+    roles.noteRestart(node);
+    this.#messages.onCrash(node);
+    this.#cluster.restart(node, () => this.#messages.onReady(node));
   }
 
-  #request(step: RequestStep): void {
-    const node = this.#chooseReceiver(step);
-    if (!this.#cutOff.includes(node)) this.#open.add(step);
-    this.#cluster.request(step, node, () => {
+  #request(step: ClientStep): void {
+    const node = this.#roles.chooseReceiver(step);
+    if (!this.#roles.isCutOff(node)) this.#open.add(step);
+    this.#send({ request: step.request, node, step }, (entry) => {
       this.#open.delete(step);
-      this.#checkWait();
+      if (step.isFinal && entry) this.finalReads.push(entry);
     });
   }
 
-  #chooseReceiver({ to, seed }: RequestStep): string {
-    const random = new Random(seed, "nodes");
-    if (to === "any") return random.pick(this.#cluster.nodeIds);
-    const isolated = to === "cut-off" ? this.#cutOff[0] : undefined;
-    return isolated ?? this.#leaderOrGuess(random);
+  #send(chosen: ChosenRequest, onEnded: OnEnded): void {
+    this.#requestCount++;
+    this.#cluster.request(chosen, (entry) => {
+      onEnded(entry);
+      this.#waiter.check();
+    });
   }
 
-  /** Returns the leader, or else any node that isn't cut off. */
-  #leaderOrGuess(random: Random): string {
-    const { nodeIds } = this.#cluster;
-    const connected = nodeIds.filter((node) => !this.#cutOff.includes(node));
-    const guess = random.pick(connected); // drawn always, to keep later draws the same
-    return this.#leader ?? guess;
+  *#probe(step: ProbeStep): Waiting {
+    const cluster = this.#cluster;
+    this.#delay(0);
+    this.#isolate([]);
+    this.#vainWaits = 0;
+    const calmInMs = cluster.calmFromMs() - this.#nowMs;
+    const awaitsCalm = this.#hasPassedProbe && calmInMs < Infinity;
+    if (awaitsCalm && calmInMs > 0) yield { maxMs: calmInMs };
+    const mustSucceed = awaitsCalm && cluster.mustRecover();
+    const fromMs = this.#nowMs;
+    const maxMs = mustSucceed
+      ? this.#allowRecoveryMs()
+      : PATIENCE.optionalProbe * this.#electionMs;
+    if (yield* this.#awaitService(step, maxMs)) this.#hasPassedProbe = true;
+    else if (mustSucceed) {
+      this.stall = { fromMs, untilMs: this.#nowMs };
+    }
+  }
+
+  /**
+   * Returns the time that a cluster gets to recover, in ms. A node that doubles its
+   * timeouts may wait as long as the faults have lasted, and each request may
+   * have left an entry to repair.
+   */
+  #allowRecoveryMs(): number {
+    const elections = PATIENCE.recovery + PATIENCE.entry * this.#requestCount;
+    return elections * this.#electionMs + this.#nowMs - this.#startMs;
+  }
+
+  /** Returns whether the cluster takes a write and returns it. */
+  *#awaitService(step: ProbeStep, maxMs: number): Waiting<boolean> {
+    const probe = new Probe({
+      nodeIds: this.#cluster.nodeIds,
+      electionMs: this.#electionMs,
+      takeKey: () => ++this.#lastKey,
+      send: (request, node, onEnded) =>
+        this.#send({ request, node, step }, onEnded),
+    });
+    const leader = this.#roles.leaderOrGuess(new Random(step.seed, "nodes"));
+    if (yield* probe.tryNode(leader)) return true;
+    // The nodes may be waiting for a message that is still held back.
+    this.#messages.releaseAll();
+    return yield* probe.tryAllNodes(maxMs);
   }
 }
 
 function needsLeader(step: Step): boolean {
-  if (step.kind === "delay") return false;
-  return step.kind === "cut" || step.to !== "cut-off";
+  switch (step.kind) {
+    case "request":
+      return step.to !== "cut-off";
+    case "restart":
+      return step.victim === "leader";
+    case "cut":
+      return true;
+    case "delay":
+    case "probe":
+      return false;
+  }
 }
 
 /** Returns the drops that separate some nodes from the others, in both directions. */

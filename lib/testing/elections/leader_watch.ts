@@ -16,7 +16,7 @@ export interface Takeover {
 export interface Leadership {
   /** The type of message that only a leader keeps sending, if there is one. */
   heartbeatType: string | undefined;
-  /** The first leader, and each other node that has replaced the one before it. */
+  /** The first leader, and each node that has replaced the one before it, or itself after a restart. */
   takeovers: Takeover[];
 }
 
@@ -67,6 +67,8 @@ export function countLeaderChanges({ takeovers }: Leadership): number {
  */
 export class LeaderWatch {
   readonly leadership: Leadership = { heartbeatType: undefined, takeovers: [] };
+  /** The node that has taken over last, unless it has restarted since. */
+  latestLeader: string | undefined;
   readonly #peerCount: number;
   #isLearning = true;
   readonly #streakByType = new Map<string, Streak>();
@@ -96,7 +98,7 @@ export class LeaderWatch {
     const { count, fromUs, isNew } = this.#extendStreak(message, nowUs);
     const wasCandidate = this.#candidates.has(src);
     this.#forgetOtherTypes(src);
-    if (src === this.leadership.takeovers.at(-1)?.node) return undefined;
+    if (src === this.latestLeader) return undefined;
     const keepsSending = isNew && count >= MIN_HEARTBEATS * this.#peerCount;
     if (!wasCandidate && !keepsSending) return undefined;
 
@@ -104,12 +106,20 @@ export class LeaderWatch {
     this.leadership.heartbeatType = type;
     const atUs = wasCandidate ? nowUs : fromUs;
     this.leadership.takeovers.push({ node: src, atUs });
+    this.latestLeader = src;
     return "takeover";
   }
 
   /** Notes a message of a node that is cut off. It makes no move, because it reaches no majority. */
   seeCutOff({ src, type }: PeerMessage): void {
     if (type === this.leadership.heartbeatType) this.#forgetOtherTypes(src);
+  }
+
+  /** Notes a restart. A leader must then take over again. */
+  seeRestart(node: string): void {
+    if (node !== this.latestLeader) return;
+    this.latestLeader = undefined;
+    this.#streakByType.clear();
   }
 
   #forgetOtherTypes(node: string): void {

@@ -3,6 +3,7 @@
  * lose an element if no addition succeeded. Maelstrom passes such a test silently.
  */
 import { isNonEmpty } from "../../util/non_empty.ts";
+import { isServed } from "../checkers/final_errors.ts";
 import { type HistoryEntry, requestTypeOf } from "../checkers/history.ts";
 import type { MissingEvidence, TestWorkload } from "./test_workload.ts";
 
@@ -44,6 +45,20 @@ export function findGap(
   if (affectsAllNodes) return finalGap;
   const kind = workload.missingEvidence?.(history);
   return kind ? { kind } : finalGap;
+}
+
+/**
+ * Returns a gap if all final reads of an election run have failed. They go only to
+ * leaders, and a key is rightly missing if its write got no reply.
+ */
+export function findElectionGap(
+  finalReads: readonly HistoryEntry[],
+  nodes: readonly string[],
+): FinalGap | undefined {
+  if (!isNonEmpty(finalReads) || finalReads.some(isServed)) return undefined;
+  const kind = "no-final-read";
+  const type = requestTypeOf(finalReads[0]);
+  return { kind, type, nodes, of: nodes.length, isSilent: false };
 }
 
 function findFinalGap(

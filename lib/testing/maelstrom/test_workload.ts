@@ -38,7 +38,7 @@ export interface WorkloadOptions {
   /** Whether many replies to a node's RPCs come while their callbacks expire. */
   aimsAtReaper?: boolean;
   /**
-   * Whether this is an election run. It writes each key once, so a lost write
+   * Whether this is an election run. It writes most keys once, so a lost write
    * shows only as a missing key, which must therefore fail the check.
    */
   forcesElections?: boolean;
@@ -51,10 +51,12 @@ export interface WorkloadOptions {
   callbackEvents?: (() => readonly CallbackEvent[]) | undefined;
 }
 
-/** The operations of an election run, which writes each key once. */
-export interface WriteOnceOperations {
+/** The operations of an election run. `ElectionOptions` describes them for users. */
+export interface KeyOperations {
   write(key: number): Operation;
   read(key: number): Operation;
+  overwrite?(key: number, value: number): Operation;
+  cas?(key: number, from: number, to: number): Operation;
 }
 
 /** A sample case: fixed input for a fresh process, and the expected output. */

@@ -4,9 +4,9 @@
  */
 import { ErrorCode } from "../../util/errors.ts";
 import type {
+  KeyOperations,
   TestWorkload,
   WorkloadOptions,
-  WriteOnceOperations,
 } from "./test_workload.ts";
 import { broadcastTest } from "./workloads/broadcast.ts";
 import { CALLBACKS_FLAGS, callbacksTest } from "./workloads/callbacks.ts";
@@ -14,10 +14,10 @@ import { echoTest } from "./workloads/echo.ts";
 import { gCounterTest } from "./workloads/g_counter.ts";
 import { gSetTest } from "./workloads/g_set.ts";
 import { kafkaTest } from "./workloads/kafka.ts";
-import { linKvTest, REGISTERS_WRITTEN_ONCE } from "./workloads/lin_kv.ts";
+import { linKvTest, REGISTER_OPERATIONS } from "./workloads/lin_kv.ts";
 import { pnCounterTest } from "./workloads/pn_counter.ts";
 import {
-  LISTS_WRITTEN_ONCE,
+  LIST_OPERATIONS,
   txnListAppendTest,
 } from "./workloads/txn_list_append.ts";
 import { txnRwRegisterTest } from "./workloads/txn_rw_register.ts";
@@ -43,7 +43,7 @@ export interface WorkloadEntry {
   /** The error codes that a correct node may return in normal operation. */
   expectedErrors?: readonly number[];
   /** The operations of election runs, if nodes may use consensus for this workload. */
-  writeOnce?: WriteOnceOperations;
+  keyOperations?: KeyOperations;
 }
 
 /** The workloads, by name. */
@@ -57,12 +57,12 @@ export const WORKLOADS: Readonly<Record<string, WorkloadEntry>> = {
   "lin-kv": {
     create: linKvTest,
     expectedErrors: [ErrorCode.keyDoesNotExist, ErrorCode.preconditionFailed],
-    writeOnce: REGISTERS_WRITTEN_ONCE,
+    keyOperations: REGISTER_OPERATIONS,
   },
   "pn-counter": { create: pnCounterTest },
   "txn-list-append": {
     create: txnListAppendTest,
-    writeOnce: LISTS_WRITTEN_ONCE,
+    keyOperations: LIST_OPERATIONS,
   },
   "txn-rw-register": { create: txnRwRegisterTest },
   "unique-ids": { create: uniqueIdsTest },

@@ -31,7 +31,7 @@ import {
   objectWithFields,
   oneOf,
   orFunction,
-  satisfying,
+  trueOrFalse,
   wholeNumber,
 } from "./value_checks.ts";
 
@@ -86,11 +86,7 @@ const SIMULATION_CHECKS: Checks<SimulationOptions> = {
   clientTimeoutMs: checkDuration,
   quietMs: checkDuration,
   checks: orFunction(checkUserChecks),
-  checksSnapshots: satisfying(
-    "true or false",
-    (value) => typeof value === "boolean",
-    TypeError,
-  ),
+  checksSnapshots: trueOrFalse,
   elections: checkObject,
   onlyFaults: checkList,
   onlyOperations: checkList,

@@ -6,7 +6,12 @@ import { DEFAULT_ELECTION_MS } from "../elections/draw_plan.ts";
 import { checkFunction } from "../unit/check_options.ts";
 import { type ElectionParts, Elections } from "./engine/elections.ts";
 import type { ElectionOptions, ForcedElections } from "./options.ts";
-import { type Checks, objectWithFields, wholeNumber } from "./value_checks.ts";
+import {
+  type Checks,
+  objectWithFields,
+  trueOrFalse,
+  wholeNumber,
+} from "./value_checks.ts";
 
 type Connect = (parts: ElectionParts) => Elections;
 
@@ -15,6 +20,9 @@ const connectors = new WeakMap<ForcedElections, Connect>();
 const ELECTION_CHECKS: Checks<ElectionOptions> = {
   write: checkFunction,
   read: checkFunction,
+  overwrite: checkFunction,
+  cas: checkFunction,
+  restarts: trueOrFalse,
   electionMs: wholeNumber(1, 1e9),
 };
 
@@ -23,16 +31,16 @@ const ELECTION_CHECKS: Checks<ElectionOptions> = {
  * simulations can share it.
  *
  * @param options The workload's operations, and the time for an election.
- * @throws {TypeError} An option is unknown, or `write` or `read` is no function.
+ * @throws {TypeError} An option is unknown, or an operation is no function.
  * @throws {RangeError} `electionMs` is not a positive whole number.
  */
 export function forceElections(options: ElectionOptions): ForcedElections {
   objectWithFields(ELECTION_CHECKS, ["write", "read"])(options, "elections");
-  const { write, read, electionMs = DEFAULT_ELECTION_MS } = options;
+  const { electionMs = DEFAULT_ELECTION_MS, ...others } = options;
   const forced = Object.freeze({ electionMs });
   connectors.set(
     forced,
-    (parts) => new Elections({ write, read, electionMs }, parts),
+    (parts) => new Elections({ ...others, electionMs }, parts),
   );
   return forced;
 }

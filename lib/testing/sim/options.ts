@@ -28,10 +28,24 @@ export interface LogEntry extends Partial<LogFacts> {
 
 /** The options of {@linkcode forceElections}. */
 export interface ElectionOptions {
-  /** Returns the workload's operation that writes a key. Keys count from 1, and each is written once. */
+  /** Returns the workload's operation that writes a key. Keys count from 1, and this is called once for each. */
   write: (key: number) => Operation;
   /** Returns the workload's operation that reads a key. */
   read: (key: number) => Operation;
+  /**
+   * Returns the operation that gives a written key a further value. No value occurs twice.
+   * Without this and `cas`, a write that takes effect twice may go unnoticed.
+   */
+  overwrite?: (key: number, value: number) => Operation;
+  /** Returns the operation that replaces a key's value, if that is `from`. The first value is the key itself. */
+  cas?: (key: number, from: number, to: number) => Operation;
+  /**
+   * Whether to restart nodes just after they have voted or confirmed an entry.
+   * They need a journal to survive that.
+   *
+   * @default {false}
+   */
+  restarts?: boolean;
   /**
    * The time that the nodes need for an election, in ms. The run's waits grow with it.
    *
@@ -112,7 +126,7 @@ export interface SimulationOptions {
   crashes?: "all" | "minority" | undefined;
   /**
    * The time limit for healthy nodes to make progress while others are faulty,
-   * in ms. Only workloads with a `probe` check this.
+   * in ms. Only workloads with a `probe` check this. An election run has its own limit.
    *
    * @default {10_000}
    */
@@ -185,13 +199,15 @@ export interface SimulationOptions {
   checksSnapshots?: boolean;
   /**
    * Makes this an election run, which tests a protocol such as Raft. It cuts off
-   * each new leader, holds back some messages between nodes, writes each key once,
-   * and finally reads all keys under several leaders. It recognizes a leader by its
+   * each new leader, holds back some messages between nodes, writes many keys,
+   * and finally reads them under several leaders. It recognizes a leader by its
    * heartbeats, and needs a `workload` and at least three nodes. The value comes
    * from {@linkcode forceElections}.
    *
    * Its requests replace the workload's operations, probes and final operations,
-   * and need no replies. It ends before the nodes agree, so it skips the `atEnd` of
+   * and need no replies. But a cluster that served at first must serve again once
+   * the network is whole, unless `recoveryMs` is 0, or a node without a journal
+   * has crashed. The run ends before the nodes agree, so it skips the `atEnd` of
    * checks. Its faults come on top of `faults`, and are numbered after them.
    * Snapshots omit a message while it is held back.
    */

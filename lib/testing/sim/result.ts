@@ -72,10 +72,12 @@ export interface ElectionResult {
   /** The leaders that were recognized. */
   leadership: Leadership;
   /**
-   * The partitions and the periods of held messages, with their actual times. The
+   * The partitions, restarts and periods of held messages, with their actual times. The
    * `until` is `Infinity` if a violation ended the run first.
    */
   chosenFaults: Fault[];
+  /** The reads at the end of the run, which look for lost writes. */
+  finalReads: HistoryEntry[];
   /** The number of indexes from which `onlyFaults` can select. */
   faultCount: number;
   /** The number of indexes from which `onlyOperations` can select. */

@@ -105,6 +105,13 @@ export function checkFields(
   }
 }
 
+/** Accepts a boolean. */
+export const trueOrFalse: Check = satisfying(
+  "true or false",
+  (value) => typeof value === "boolean",
+  TypeError,
+);
+
 /** Accepts an object whose fields pass `checks`, and that has no other fields. */
 export function objectWithFields(
   checks: FieldChecks,

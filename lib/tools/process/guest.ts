@@ -74,6 +74,8 @@ export interface GuestHost {
   output(bytes: Uint8Array): void;
   /** Whether the guest has printed so much that its run should end at once. */
   isPipeFull?(): boolean;
+  /** Whether a run should end at the first stop after the guest has printed something. */
+  stopsAtOutput?: (() => boolean) | undefined;
   /** Takes bytes of the guest's stderr. The guest may reuse them afterwards. */
   log(bytes: Uint8Array): void;
   /**

@@ -111,6 +111,11 @@ export interface ProcessOptions {
   hasRequest?: (() => boolean) | undefined;
   /** Returns whether the test drops all further lines of the program's stdout. */
   isIgnored?: (() => boolean) | undefined;
+  /**
+   * Returns whether the test may kill the program at its next line of stdout. In
+   * virtual time, a native program then stops before it can write to a file.
+   */
+  stopsAtOutput?: (() => boolean) | undefined;
 }
 
 /** The errors of a node's clocks. */

@@ -148,6 +148,7 @@ export class VirtualProcess implements NodeProcess {
         this.#output.stdout(bytes);
       },
       isPipeFull: () => this.#outputWatch.isPipeFull,
+      stopsAtOutput: options.stopsAtOutput,
       log: (bytes) => {
         this.#writtenBytes += bytes.length;
         this.#watch.recordLog(bytes.length, countLines(bytes));

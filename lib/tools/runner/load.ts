@@ -10,6 +10,7 @@ import {
   requestTypeOf,
 } from "../../testing/checkers/history.ts";
 import { PATIENT_CLIENT_MS } from "../../testing/elections/plan.ts";
+import type { OnEnded } from "../../testing/elections/probe.ts";
 import { clientOf } from "../../testing/causes/messages/message.ts";
 import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
 import { Client, type ClientWorld } from "../../testing/sim/cluster/client.ts";
@@ -75,6 +76,13 @@ interface QueuedRequest {
   untilUs: number;
 }
 
+/** A request that the caller has chosen. `probe` marks it as a test of recovery. */
+interface DirectRequest {
+  node: string;
+  operation: Operation;
+  probe: boolean;
+}
+
 /** The environment of {@linkcode Load}. */
 export interface LoadContext {
   /** The test's time, real or virtual. */
@@ -124,7 +132,7 @@ export class Load {
   /** Cancels the timer of each scripted request. */
   #cancelScript: (() => void)[] = [];
   /** The `onEnded` of each request from `sendTo`, by the operation's index. */
-  readonly #endListeners = new Map<number, () => void>();
+  readonly #endListeners = new Map<number, OnEnded>();
   /** One callback for each pending `#until`, which tests its condition. */
   readonly #conditionChecks = new Set<() => void>();
 
@@ -164,18 +172,17 @@ export class Load {
    * @returns The operation's index; `undefined` if the node is down.
    */
   sendTo(
-    node: string,
-    operation: Operation,
-    onEnded: () => void,
+    { node, operation, probe }: DirectRequest,
+    onEnded: OnEnded,
   ): number | undefined {
     if (!this.#context.isReady(node)) {
-      onEnded();
+      onEnded(undefined);
       return undefined;
     }
     const client = this.#renewClientIfFailed(this.#findIdleWorker(node));
     const index = this.#nextIndex++;
     this.#endListeners.set(index, onEnded);
-    client.enqueue({ index, operation, node, final: false });
+    client.enqueue({ index, operation, node, final: false, probe });
     return index;
   }
 
@@ -461,7 +468,7 @@ export class Load {
   #onEnded(entry: HistoryEntry): void {
     this.#recordIfFatal(entry);
     this.#limitKeptElements(entry);
-    this.#endListeners.get(entry.index)?.();
+    this.#endListeners.get(entry.index)?.(entry);
     // The client is still handling the entry, so its next request must wait.
     queueMicrotask(() => {
       this.#checkConditions();

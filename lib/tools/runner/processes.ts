@@ -54,6 +54,7 @@ export interface ProcessesContext {
   onLogError?: ((node: string, error: Error) => void) | undefined;
   checkForStall?: ProcessOptions["checkForStall"];
   onRun?: ProcessOptions["onRun"];
+  stopsAtOutput?: ProcessOptions["stopsAtOutput"];
   /** Returns the probe for a node's new process. */
   probeOf?(node: string): ProcessOptions["probe"];
   /** Called when a process has crashed, or can't be started. */
@@ -185,6 +186,7 @@ export class Processes {
       hasRequest: () => input.hasRequest,
       isIgnored: () => network.isIgnored(node),
       onRun: this.#context.onRun,
+      stopsAtOutput: this.#context.stopsAtOutput,
       onLog,
     };
   }

@@ -73,6 +73,8 @@ interface Conditions {
   coverage?: readonly (Coverage | undefined)[] | undefined;
   /** The leaders that the run has seen. Set only if it has forced elections. */
   leadership?: Leadership | undefined;
+  /** The reads at the end of the run. Set only if it has forced elections. */
+  finalReads?: readonly HistoryEntry[] | undefined;
   /** Whether a search has paused threads of a program in Python. */
   hasPauses?: boolean;
   /**

@@ -16,7 +16,7 @@ import {
   MachineError,
   type TestTime,
 } from "../process/machine.ts";
-import { readNodeFiles } from "../process/node_files.ts";
+import { type NodeFiles, readNodeFiles } from "../process/node_files.ts";
 import { watchCallbacks } from "./callback_watch.ts";
 import { combineOutcomes, findHints } from "./conclusion.ts";
 import { CutShort, NoVerdict, TestFailure } from "./early_end.ts";
@@ -166,6 +166,7 @@ export class TestRun {
       machine,
       network: this.#network,
       probeOf: () => callbacks?.probe,
+      stopsAtOutput: () => this.#elections?.isAboutToRestart ?? false,
       onLog(node, line, isDump) {
         callbacks?.onLog(node, line);
         output.onLog?.(node, line, isDump);
@@ -192,13 +193,16 @@ export class TestRun {
 
   #createElections(): ForcedElections | undefined {
     const { script, workload, nodeIds } = this.#options;
-    const operations = WORKLOADS[workload]?.writeOnce;
-    if (!script?.elections || !operations) return undefined;
+    const operations = WORKLOADS[workload]?.keyOperations;
+    const nemesis = this.#nemesis;
+    const isScripted = nemesis instanceof ScriptedNemesis;
+    if (!isScripted || !script?.elections || !operations) return undefined;
     return new ForcedElections(script.elections, {
       time: this.#time,
       nodeIds,
       operations,
-      faults: this.#nemesis.faults,
+      nemesis,
+      hasFiles: () => this.#readFiles() !== undefined,
       partition: (drops) => this.#network.drops = drops,
       send: (...request) => this.#load.sendTo(...request),
     });
@@ -305,12 +309,16 @@ export class TestRun {
   async run(): Promise<TestResult> {
     try {
       const result = await this.#runNodes();
-      const { cwd } = this.#machine;
-      const files = cwd ? readNodeFiles(cwd) : undefined;
+      const files = this.#readFiles();
       return { ...result, rejections: blameThreads(result), files };
     } finally {
       this.#machine.close();
     }
+  }
+
+  #readFiles(): NodeFiles | undefined {
+    const { cwd } = this.#machine;
+    return cwd ? readNodeFiles(cwd) : undefined;
   }
 
   async #runNodes(): Promise<TestResult> {
@@ -348,6 +356,7 @@ export class TestRun {
   #judge(hang: Resent["hang"]): TestResult {
     const findings = [
       ...checkTest(this.#record),
+      ...this.#elections?.checkRecovery(this.#load.history) ?? [],
       ...sampleFindings(this.#samples),
     ];
     if (hang) {
@@ -583,6 +592,7 @@ export class TestRun {
       rejections,
       causedFaults: this.#nemesis.faults,
       leadership: this.#elections?.leadership,
+      finalReads: this.#elections?.finalReads,
       warnings: this.#processes.warnings(activity),
       mistakes: this.#processes.mistakes.first,
       threadError: threadError && shifted(threadError),

@@ -38,7 +38,9 @@ export class ScriptedNemesis {
   readonly #active = new Map<Fault, CausedFault>();
   /** The nodes that have crashed, and have not answered `init` since. */
   readonly #down = new Set<string>();
-  readonly #restarts: Promise<void>[] = [];
+  /** The latest restart of each node. */
+  readonly #restarts = new Map<string, Promise<void>>();
+  #startUs = 0;
   #isOver = false;
 
   constructor(
@@ -59,20 +61,35 @@ export class ScriptedNemesis {
 
   /** Causes faults until {@linkcode ScriptedNemesis.stop} is called. */
   start(): void {
-    const startUs = this.#time.nowUs();
+    this.#startUs = this.#time.nowUs();
     const schedule = (ms: number, action: () => void) =>
-      this.#time.schedule(startUs + Math.round(ms * 1000), action);
+      this.#time.schedule(this.#startUs + Math.round(ms * 1000), action);
     for (const fault of this.#script) {
       schedule(fault.at, () => this.#begin(fault));
       schedule(fault.until, () => this.#end(fault));
     }
   }
 
+  /** The time at which the script's last fault ends, in ms on the machine's clock. */
+  get endMs(): number {
+    const ends = this.#script.map(({ until }) => until);
+    return this.#startUs / 1000 + Math.max(0, ...ends);
+  }
+
+  /** Kills a node unless it is down, and starts it again. Resolves when it runs. */
+  async restart(node: string): Promise<void> {
+    const at = (this.#time.nowUs() - this.#startUs) / 1000;
+    const crash: Fault = { kind: "crash", at, until: at, node };
+    this.#begin(crash);
+    this.#end(crash);
+    await this.#restarts.get(node);
+  }
+
   /** Ends all faults, and resolves when all nodes run. */
   async stop(): Promise<void> {
     this.#isOver = true;
     this.heal();
-    await Promise.all(this.#restarts);
+    await Promise.all(this.#restarts.values());
   }
 
   /** Ends the active faults. Unlike `stop`, it lets later ones begin. */
@@ -138,7 +155,7 @@ export class ScriptedNemesis {
         if (!this.#isPaused(fault.node)) this.#target.resume(fault.node);
         return;
       case "crash":
-        this.#restarts.push(this.#restart(fault.node));
+        this.#restarts.set(fault.node, this.#startAgain(fault.node));
         return;
       default:
         if ("node" in fault) this.#setClock(fault.node);
@@ -153,7 +170,7 @@ export class ScriptedNemesis {
     );
   }
 
-  async #restart(node: string): Promise<void> {
+  async #startAgain(node: string): Promise<void> {
     await this.#target.restart(node);
     this.#down.delete(node);
     this.#setClock(node);

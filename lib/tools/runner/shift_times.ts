@@ -26,6 +26,11 @@ export function shiftTimes(result: TestResult, startUs: number): void {
   for (const takeover of result.leadership?.takeovers ?? []) {
     takeover.atUs -= startUs;
   }
+  for (const { period } of result.findings) {
+    if (period === undefined) continue;
+    period.fromMs -= startMs;
+    period.untilMs -= startMs;
+  }
   for (const fault of causedFaults) {
     fault.fromUs -= startUs;
     fault.untilUs -= startUs;

@@ -4,7 +4,11 @@
  */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { countLeaderChanges } from "../../testing/elections/leader_watch.ts";
-import { type FinalGap, findGap } from "../../testing/maelstrom/gaps.ts";
+import {
+  type FinalGap,
+  findElectionGap,
+  findGap,
+} from "../../testing/maelstrom/gaps.ts";
 import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
 import {
   countErrorReplies,
@@ -357,7 +361,9 @@ export class Seeds {
   }
 
   /** Notes whether a seed had no final read, or no write. */
-  #noteGaps({ seed, result: { history }, options }: Played): void {
+  #noteGaps({ seed, result, options }: Played): void {
+    const { history, finalReads = [] } = result;
+    this.#noteUnread(seed, findElectionGap(finalReads, options.nodeIds));
     // Without a challenge, the simulator makes this check itself, and returns
     // no history.
     if (history.length === 0) return;
@@ -366,8 +372,7 @@ export class Seeds {
       ? findGap(workload, history, options.nodeIds)
       : undefined;
     const lacksFinalRead = gap?.kind === "no-final-read";
-    const isLowest = seed < (this.unread?.seed ?? Infinity);
-    if (lacksFinalRead && isLowest) this.unread = { seed, gap };
+    if (lacksFinalRead) this.#noteUnread(seed, gap);
     if (!needsSuccesses(this.#plan)) return;
     // `findGap` returns only one gap, so a missing final read may hide that no
     // write has succeeded either.
@@ -375,6 +380,11 @@ export class Seeds {
       ? workload?.missingEvidence?.(history)
       : gap?.kind;
     if (missing === "no-write" || !history.some(isOk)) this.withoutWrites++;
+  }
+
+  #noteUnread(seed: number, gap: FinalGap | undefined): void {
+    const isLowest = seed < (this.unread?.seed ?? Infinity);
+    if (gap && isLowest) this.unread = { seed, gap };
   }
 }
 

@@ -1,12 +1,9 @@
-/** Runs `gyre sim` on the Raft in `tests/fixtures/raft/`, and on its mistakes. It needs Python and Linux. */
+/** Runs `gyre sim` on the Rafts in `tests/fixtures/raft/`, and on their mistakes. It needs Python and Linux. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  CORRECT_RAFT,
-  plantMistake,
-  type RaftMistake,
-} from "../../fixtures/raft/mistakes.ts";
+import { DISK_MISTAKES } from "../../fixtures/raft/full_mistakes.ts";
+import { type AnyMistake, plantMistake } from "../../fixtures/raft/mistakes.ts";
 import { GYRE } from "../../support/gyre.ts";
 import { outcome } from "../../support/outcome.ts";
 import { PYTHON } from "../../support/process/transcript.ts";
@@ -38,15 +35,15 @@ export function searchProgram(
   return inFolder((cwd) => search(bin, flags, cwd));
 }
 
-/** Searches the node with a mistake, or else the correct one. */
+/** Searches the node with a mistake. A mistake with the disk gets `--faults crash`, too. */
 export function searchRaft(
-  mistake: RaftMistake | undefined,
+  mistake: AnyMistake,
   flags: string,
 ): Promise<Searched> {
-  return inFolder((cwd) => {
-    const script = mistake ? plantMistake(mistake, cwd) : CORRECT_RAFT;
-    return search([PYTHON, script], flags, cwd);
-  });
+  const faults = DISK_MISTAKES.includes(mistake) ? " --faults crash" : "";
+  return inFolder((cwd) =>
+    search([PYTHON, plantMistake(mistake, cwd)], flags + faults, cwd)
+  );
 }
 
 async function search(

@@ -12,6 +12,7 @@ import { PROOFS } from "./facts/proofs.ts";
 import { RAFT } from "./facts/raft.ts";
 import { REPLIES } from "./facts/replies.ts";
 import { RESULTS } from "./facts/results.ts";
+import { STALL } from "./facts/stall.ts";
 import { STORES } from "./facts/stores.ts";
 import { THREADS } from "./facts/threads.ts";
 import { VALUES } from "./facts/values.ts";
@@ -20,6 +21,7 @@ const KINDS: Readonly<Record<ClaimKind, Fact>> = {
   ...VALUES,
   ...STORES,
   ...RAFT,
+  ...STALL,
   ...FLOODS,
   ...REPLIES,
   ...RESULTS,
@@ -47,6 +49,7 @@ const FACTS_BY_FILE: Readonly<Record<string, Facts>> = {
   "raft.ts": RAFT,
   "replies.ts": REPLIES,
   "results.ts": RESULTS,
+  "stall.ts": STALL,
   "stores.ts": STORES,
   "threads.ts": THREADS,
   "values.ts": VALUES,

@@ -74,10 +74,13 @@ export const LONG: Checks = {
     coveredBy: "tests/tools/search/programs/sim_programs.process_test.ts",
   },
   "elections": {
-    does: "whether gyre sim finds twelve mistakes in a Raft in Python",
+    does: "whether gyre sim finds the mistakes in two Rafts in Python",
     details:
-      "A default search must find ten, from each of three seeds. The correct node and Gyre's own must pass 2,000 seeds each. That takes about 40 minutes.",
-    full: tests("end_to_end/raft/search.system"),
+      "From each of three seeds, a default search must find ten of the twelve mistakes in raft.py, and all but one of those in full_raft.py. The correct nodes and Gyre's own must pass 2,000 seeds each, and five other protocols 200. That takes about an hour. Both forms also play a scripted story for each mistake in tests/fixtures/raft/full_mistakes.ts, which shows that it does harm.",
+    full: tests(
+      "end_to_end/raft/staged.system",
+      "end_to_end/raft/search.system",
+    ),
     isLong: true,
     reuses: BINARY,
     coveredBy: "tests/tools/search/programs/election_runs.process_test.ts",

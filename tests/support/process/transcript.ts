@@ -28,6 +28,7 @@ export interface Transcript {
 export interface Script {
   seed?: number;
   pace?: Pace;
+  stopsAtOutput?: boolean;
   /** Acts on the program once it has been started. */
   play?(process: NodeProcess, time: TestTime): unknown;
 }
@@ -35,7 +36,12 @@ export interface Script {
 /** Runs a command until it ends, or for ten minutes of virtual time. */
 export async function transcriptOf(
   [file, ...args]: readonly string[],
-  { seed = 1, pace = { busyMs: 0.1, interleaves: false }, play }: Script = {},
+  {
+    seed = 1,
+    pace = { busyMs: 0.1, interleaves: false },
+    stopsAtOutput = false,
+    play,
+  }: Script = {},
 ): Promise<Transcript> {
   const machine = await openMachine({
     bin: file!,
@@ -50,6 +56,7 @@ export async function transcriptOf(
   const process = await machine.start({
     file: file!,
     args,
+    stopsAtOutput: () => stopsAtOutput,
     onLine(line) {
       lines.push(line);
       timesUs.push(time.nowUs());

@@ -1,101 +1,9 @@
-import { assert, assertEquals } from "@std/assert";
-import { Chase } from "../../../lib/testing/elections/chase.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { drawElectionPlan } from "../../../lib/testing/elections/draw_plan.ts";
 import type { Step } from "../../../lib/testing/elections/plan.ts";
-import { ManualTime } from "./manual_time.ts";
+import { CUT, ELECTION_MS, HEAL, play, READ, WRITE } from "./ideal_cluster.ts";
 
-const ELECTION_MS = 1000;
-
-interface ClusterOptions {
-  nodes?: string;
-  /** The time after which the first connected node replaces a leader that is cut off. */
-  failoverMs?: number;
-  /** The time of the first election. */
-  firstMs?: number;
-  replyMs?: number;
-  heartbeatMs?: number;
-  /** Whether all messages have one type, including the followers' answers. */
-  isOpaque?: boolean;
-}
-
-/** Plays steps on an ideal cluster, and returns all that the chase has done, with the times. */
-function play(
-  steps: readonly Partial<Step>[],
-  {
-    nodes = "abc",
-    failoverMs = 700,
-    firstMs = 500,
-    replyMs = 20,
-    heartbeatMs = 100,
-    isOpaque = false,
-  }: ClusterOptions = {},
-) {
-  const time = new ManualTime();
-  const nodeIds = [...nodes];
-  const events: string[] = [];
-  const times: number[] = [];
-  const note = (event: string) => (events.push(event), times.push(time.nowMs));
-  let cutOff: string[] = [];
-  let leader: string | undefined;
-  let cancelElection = () => {};
-  const defaults = { awaitsReplies: false, pauseMs: 0, seed: 1 };
-  const plan = steps.map((step) => ({ ...defaults, ...step }) as Step);
-  const chase = new Chase({ electionMs: ELECTION_MS, steps: plan }, {
-    time,
-    nodeIds,
-    begin(fault) {
-      if (fault.kind === "reordering") return note("delay");
-      const { drops = {} } = fault;
-      cutOff = nodeIds.filter((id) => 2 * drops[id]!.length > nodeIds.length);
-      note(`cut ${cutOff.join("")}`);
-      if (cutOff.includes(leader!)) electAfter(failoverMs);
-    },
-    end(kind) {
-      if (kind !== "partition") return;
-      cutOff = [];
-      cancelElection();
-    },
-    request({ kind }, node, onEnded) {
-      note(`${kind} ${node}`);
-      if (!cutOff.includes(node)) time.after(replyMs, onEnded);
-    },
-  });
-  const sendOpaque = (src: string, dest: string) =>
-    chase.route({ src, dest, type: "any" }, () => {
-      if (cutOff.includes(src) !== cutOff.includes(dest)) return;
-      chase.route({ src: dest, dest: src, type: "any" }, () => {});
-    });
-  const broadcast = (src: string, type: string) =>
-    nodeIds.forEach((dest) =>
-      isOpaque
-        ? sendOpaque(src, dest)
-        : chase.route({ src, dest, type }, () => {})
-    );
-  const beat = (node: string) => {
-    if (node !== leader) return;
-    broadcast(node, "beat");
-    time.after(heartbeatMs, () => beat(node));
-  };
-  function electAfter(ms: number) {
-    cancelElection = time.after(ms, () => {
-      leader = nodeIds.find((id) => !cutOff.includes(id))!;
-      broadcast(leader, "vote");
-      beat(leader);
-    });
-  }
-  electAfter(firstMs);
-  let isOver = false;
-  chase.start(() => isOver = true);
-  time.pass(1e6, () => isOver);
-  assert(isOver);
-  assertEquals(cutOff, [], "the network has healed");
-  return { events, times, endMs: time.nowMs, chase };
-}
-
-const CUT = { kind: "cut", isolates: "leader" } as const;
-const HEAL = { kind: "cut", isolates: "nobody" } as const;
-const WRITE = { kind: "write", to: "leader" } as const;
-const STRANDED = { kind: "write", to: "cut-off" } as const;
+const STRANDED = { ...WRITE, to: "cut-off" } as const;
 const gapsOf = (times: number[]) => times.slice(1).map((t, i) => t - times[i]!);
 
 Deno.test("steps follow the leader, however long its election takes", () => {
@@ -133,17 +41,17 @@ Deno.test("steps follow the leader even if all messages have the same type", () 
 });
 
 Deno.test("a step waits for the replies of connected nodes, and then for its pause", () => {
-  const read = { kind: "read", to: "leader", awaitsReplies: true } as const;
+  const read = { ...READ, awaits: "replies" } as const;
   const steps = [CUT, STRANDED, WRITE, { ...read, pauseMs: 7 }];
   const { times, endMs } = play(steps, { replyMs: 300 });
-  assertEquals(gapsOf(times).at(-1), 307);
+  assertEquals(Math.floor(gapsOf(times).at(-1)!), 307);
   assert(endMs > times.at(-1)! + 300);
 });
 
 Deno.test("a missing reply holds up a step for a limited time, which is shorter during delays", () => {
   const waitWith = (share: number) => {
     const delay = { kind: "delay", share } as const;
-    const steps = [delay, WRITE, { ...WRITE, awaitsReplies: true }];
+    const steps = [delay, WRITE, { ...WRITE, awaits: "replies" } as const];
     return gapsOf(play(steps, { replyMs: 1e7 }).times).at(-1)!;
   };
   assert(ELECTION_MS <= waitWith(0.1) && waitWith(0.1) < waitWith(0));
@@ -200,10 +108,70 @@ Deno.test("messages to and from clients and services go on at once", () => {
   assertEquals(arrived, ["ax", "xa", "aa"]);
 });
 
-Deno.test("a drawn plan sees a dozen leaders, and any part of it ends", () => {
+Deno.test("a drawn plan gets a new leader for each one that it cuts off, and any part of it ends", () => {
   for (let seed = 0; seed < 20; seed++) {
-    const { steps } = drawElectionPlan(seed);
-    assert(play(steps).chase.leadership.takeovers.length >= 12);
+    const { steps } = drawElectionPlan(seed, { restarts: seed % 3 === 0 });
+    const leaderCuts = steps.filter((step) =>
+      step.kind === "cut" && step.isolates.startsWith("leader")
+    );
+    const { takeovers } = play(steps).chase.leadership;
+    assert(leaderCuts.length > 5 && takeovers.length >= leaderCuts.length);
     play(steps.filter((_, i) => (i + seed) % 3 === 0), { nodes: "abcde" });
   }
+});
+
+Deno.test("a request that awaits replies begins after them, so that the two aren't concurrent", () => {
+  const steps = [WRITE, { ...READ, awaits: "replies" } as const];
+  assert(gapsOf(play(steps, { replyMs: 20 }).times)[0]! > 20);
+});
+
+Deno.test("a cut can isolate the follower that got the latest request, and a later request still finds it", () => {
+  const { events } = play([
+    { ...WRITE, to: "follower" },
+    { ...CUT, isolates: "receiver" },
+    HEAL,
+    STRANDED,
+  ]);
+  const [follower] = events[0]!.slice(-1);
+  assert(follower !== "a");
+  assertEquals(
+    events,
+    ["write", "cut", "write"].map((name) => `${name} ${follower}`),
+  );
+});
+
+Deno.test("a step can wait for a follower's next message, and restart that follower", () => {
+  const restart = {
+    kind: "restart",
+    victim: "follower",
+    awaits: "follower",
+  } as const;
+  const steps = [{ ...WRITE, pauseMs: 30 }, restart];
+  const { events, times } = play(steps, { hasAnswers: true, heartbeatMs: 100 });
+  assertMatch(events.join(), /^write a,restart [bc]$/);
+  assertEquals(gapsOf(times), [75], "the next heartbeat has just arrived");
+  assertEquals(play(steps).events, ["write a"], "no follower has answered");
+});
+
+Deno.test("a voter restarts before its candidate has won, and only once for each answer", () => {
+  const voter = { kind: "restart", victim: "voter" } as const;
+  const steps = [CUT, voter, voter, WRITE];
+  const { events, times } = play(steps, { hasAnswers: true });
+  assertEquals(events, ["cut a", "restart c", "write b"]);
+  assert(times[1]! < times[2]!);
+  assertEquals(
+    play(steps, { hasAnswers: true, nodes: "abcde" }).events.slice(1, 3),
+    ["restart c", "restart d"],
+  );
+});
+
+Deno.test("after the leader's restart, steps wait for an election, even if the same node wins it", () => {
+  const steps = [{ kind: "restart", victim: "leader" } as const, WRITE];
+  const { events, times } = play(steps, { failoverMs: 700 });
+  assertEquals([events, gapsOf(times)], [["restart a", "write a"], [700]]);
+});
+
+Deno.test("the chase keeps the results of the final reads, and of no others", () => {
+  const { chase } = play([READ, { ...READ, isFinal: true }]);
+  assertEquals(chase.finalReads.length, 1);
 });

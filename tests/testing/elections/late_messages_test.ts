@@ -33,8 +33,8 @@ function networkWith(share: number, { hasLeader = true, cutOff = "" } = {}) {
       for (let i = 0; i < times; i++) messages.onMove(node, move);
     });
   const cut = (tiesElection = false) =>
-    arrivalsOf(() => messages.beforeCut(1, { tiesElection }));
-  return { state, send, move, cut };
+    arrivalsOf(() => messages.beforeCut({ seed: 1, tiesElection }));
+  return { state, send, move, cut, messages, arrivalsOf };
 }
 
 Deno.test("without delays, every message arrives, even in a tied election", () => {
@@ -98,4 +98,57 @@ Deno.test("a leader's broadcast starts no tie, and a cut ends one", () => {
   cut();
   move("b", "takeover");
   assertEquals(send("a", "b"), MANY);
+});
+
+Deno.test("brief delays all end before the next cut", () => {
+  const { send, cut, messages } = networkWith(1);
+  messages.areBrief = true;
+  assertEquals([send("a", "b"), cut()], [0, MANY]);
+});
+
+Deno.test("a cut can keep the messages in flight to an isolated node until that node returns", () => {
+  for (const keepsInFlight of [true, false]) {
+    const { state, messages, arrivalsOf } = networkWith(1e-9);
+    const old: string[] = [];
+    const send = (src: string, dest: string, name: string) =>
+      messages.send({ src, dest, type: "x", deliver: () => old.push(name) });
+    arrivalsOf(() => {
+      for (let i = 0; i < MANY; i++) send("a", "c", "in flight");
+      send("c", "a", "from it");
+      state.cutOff = "c";
+      messages.afterCut({ keepsInFlight });
+    });
+    arrivalsOf(() => send("a", "c", "later"));
+    old.length = 0;
+    messages.afterCut({ keepsInFlight: false });
+    assertEquals(old, [], "the node is still cut off");
+    state.cutOff = "";
+    messages.afterCut({ keepsInFlight: false });
+    assertEquals(old, Array(keepsInFlight ? MANY : 0).fill("in flight"));
+  }
+});
+
+Deno.test("the messages to a node that restarts arrive when it is ready", () => {
+  const { send, messages, arrivalsOf } = networkWith(1e-9);
+  messages.onCrash("b");
+  assertEquals([send("a", "b"), send("a", "c")], [0, MANY]);
+  assertEquals(arrivalsOf(() => messages.onReady("c")), 0);
+  assertEquals(arrivalsOf(() => messages.onReady("b")), MANY);
+  assertEquals(send("a", "b"), MANY);
+});
+
+Deno.test("a tie can last beyond the rival's campaign, until the voter has restarted", () => {
+  const { send, move, messages, arrivalsOf } = networkWith(1e-9, {
+    hasLeader: false,
+  });
+  messages.tieUntilRestart();
+  move("a", "campaign");
+  assertEquals([send("a", "c"), move("b", "campaign")], [0, 0]);
+  assertEquals(arrivalsOf(() => messages.onReady("c")), MANY);
+});
+
+Deno.test("all held messages can be released at once", () => {
+  const { send, messages, arrivalsOf } = networkWith(1);
+  send("a", "b");
+  assertEquals(arrivalsOf(() => messages.releaseAll()), MANY);
 });

@@ -101,8 +101,8 @@ const EFFECTS: { [Name in keyof Required<SimulationOptions>]: Effect<Name> } = {
   },
   elections: {
     value: forceElections({
-      read: () => ({ f: "echo" }),
-      write: () => ({ f: "echo" }),
+      read: () => ({ f: "echo", value: 1 }),
+      write: () => ({ f: "echo", value: 1 }),
     }),
     given: { nodes: 3 },
     holds: inTrace('"kind":"partition"'),

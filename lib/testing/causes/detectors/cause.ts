@@ -209,11 +209,31 @@ export interface AcceptedMismatch extends Evidence {
 /** A broken rule of Raft. The source line of its first message is the place to look. */
 export type RaftCause = TwoVotes | TwoLeaders | LostEntry | AcceptedMismatch;
 
+/** The messages of one type that have the same `flags`. */
+export interface RepeatedKind {
+  example: TracedMessage;
+  /** The fields that are `true` or `false`, and an error's code. */
+  flags: readonly (readonly [name: string, value: unknown])[];
+  /** The ids of all nodes that sent such a message. */
+  senders: readonly string[];
+  count: number;
+}
+
+/** The nodes' messages from `atMs` on, while the network was whole but no request succeeded. */
+export interface StalledTraffic extends Evidence {
+  kind: "kept-sending";
+  /** The most frequent kinds of messages from `countedFromMs` on. */
+  repeated: readonly RepeatedKind[];
+  countedFromMs: number;
+  /** The time of the last message between nodes, in ms. */
+  lastMs: number | undefined;
+}
+
 /** A reason for a finding, with the messages that show it. */
 export type Cause = ValueCause | StoreCause | PlainCause;
 
 /** A cause that a user's module can have in `gyre sim`. */
-export type ModuleCause = Cause | RaftCause;
+export type ModuleCause = Cause | RaftCause | StalledTraffic;
 
 /** The reply's `in_reply_to` is wrong, or its `src` or `dest` is. */
 export interface MisdirectedReply extends Evidence {

@@ -28,6 +28,7 @@ import {
 } from "./operations.ts";
 import { RAFT_RULES } from "./raft.ts";
 import { listKinds, type Rule, type Rules } from "./rule.ts";
+import { STALL_RULES } from "./stall.ts";
 import { STORE_RULES } from "./stores.ts";
 import { VALUE_RULES } from "./values.ts";
 import { weighForwardingLoop, weighStorm } from "./weigh_floods.ts";
@@ -40,6 +41,7 @@ export const MODULE_RULES: Readonly<
   Record<ModuleCause["kind"], Rule<ModuleCause>>
 > = {
   ...FLOOD_RULES,
+  ...STALL_RULES,
   ...RAFT_RULES,
   ...STORE_RULES,
   ...VALUE_RULES,
@@ -217,6 +219,7 @@ export const ALL_RULES: Readonly<Record<AnyCause["kind"], Rule>> = {
   },
   storm: { ...FLOOD_RULES.storm, find: findProgramFlood, weigh: weighStorm },
   ...PROGRAM_RULES,
+  ...STALL_RULES,
   ...RAFT_RULES,
   ...STORE_RULES,
   ...VALUE_RULES,

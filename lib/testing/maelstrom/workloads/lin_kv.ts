@@ -12,9 +12,9 @@ import {
 } from "../workload.ts";
 import {
   countAcknowledged,
+  type KeyOperations,
   type TestWorkload,
   type WorkloadOptions,
-  type WriteOnceOperations,
 } from "../test_workload.ts";
 import { FIRST_PROBE_KEY, type KeyRotation, pickKey } from "./keys.ts";
 
@@ -77,10 +77,12 @@ export const linKvWorkload: Workload = {
   check: (history) => checkRegisters(history),
 };
 
-/** Each register's only value is its key, which exposes a reply to another request. */
-export const REGISTERS_WRITTEN_ONCE: WriteOnceOperations = {
+/** Each register's first value is its key, which exposes a reply to another request. */
+export const REGISTER_OPERATIONS: KeyOperations = {
   write: (key) => ({ f: "write", key, value: key }),
   read: (key) => ({ f: "read", key }),
+  overwrite: (key, value) => ({ f: "write", key, value }),
+  cas: (key, from, to) => ({ f: "cas", key, value: [from, to] }),
 };
 
 /** Creates the `lin-kv` workload for `gyre test`. */

@@ -3,9 +3,9 @@ import { prohibitedBy } from "../../checkers/consistency.ts";
 import { checkListAppend } from "../../checkers/list_append.ts";
 import type { Workload } from "../workload.ts";
 import type {
+  KeyOperations,
   TestWorkload,
   WorkloadOptions,
-  WriteOnceOperations,
 } from "../test_workload.ts";
 import {
   type TransactionKind,
@@ -24,10 +24,15 @@ const LISTS: TransactionKind = {
 /** The workload `txn-list-append`: strict-serializable transactions over lists. */
 export const txnListAppendWorkload: Workload = transactionsWorkload(LISTS);
 
-/** Each list's only element is its key. */
-export const LISTS_WRITTEN_ONCE: WriteOnceOperations = {
+/** Each list's first element is its key. A read with an append stands in for a `cas`. */
+export const LIST_OPERATIONS: KeyOperations = {
   write: (key) => ({ f: "txn", value: [["append", key, key]] }),
   read: (key) => ({ f: "txn", value: [["r", key, null]] }),
+  overwrite: (key, value) => ({ f: "txn", value: [["append", key, value]] }),
+  cas: (key, _from, to) => ({
+    f: "txn",
+    value: [["r", key, null], ["append", key, to]],
+  }),
 };
 
 /** Creates the `txn-list-append` workload for `gyre test`. */

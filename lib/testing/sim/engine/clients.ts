@@ -69,7 +69,8 @@ export class Clients {
   /** The retry count of each final operation, keyed by node and request. */
   readonly #finalRetryCounts: Map<string, number> = new Map();
   /** The callbacks of `onceEnded`, by the operation's index. */
-  readonly #endListeners: Map<number, () => void> = new Map();
+  readonly #endListeners: Map<number, (entry: HistoryEntry) => void> =
+    new Map();
 
   constructor(parts: ClientParts) {
     this.#parts = parts;
@@ -141,8 +142,13 @@ export class Clients {
     this.#unfinishedLoadCount = keptCount;
   }
 
+  /** Returns the index for an operation that no plan has reserved one for. */
+  allocateIndex(): number {
+    return this.#nextIndex++;
+  }
+
   /** Calls `fn` when the client of an operation stops waiting for it. */
-  onceEnded(index: number, fn: () => void): void {
+  onceEnded(index: number, fn: (entry: HistoryEntry) => void): void {
     this.#endListeners.set(index, fn);
   }
 
@@ -162,7 +168,7 @@ export class Clients {
     this.#recovery = planRecovery({
       ...this.#parts,
       createClient: () => this.#addNextClient(),
-      allocateIndex: () => this.#nextIndex++,
+      allocateIndex: () => this.allocateIndex(),
     });
     const finalUs = (durationMs + recoveryMs + quietMs) * US_PER_MS;
     const sendFinal = () => this.#sendFinalOperations(workload, loadClients);
@@ -255,7 +261,7 @@ export class Clients {
   #onCompleted(entry: HistoryEntry): void {
     this.#mirror?.update(entry);
     this.#parts.recorder.recordRawEvent("complete", formatCompletion(entry));
-    this.#endListeners.get(entry.index)?.();
+    this.#endListeners.get(entry.index)?.(entry);
     if (entry.final) this.#retryIfRefused(entry);
     else if (isLoad(entry)) this.#unfinishedLoadCount--;
     else if (isRecoveryProbe(entry)) this.#recovery?.onOperationEnd(entry);

@@ -219,12 +219,13 @@ export class Engine {
   checkHistory(
     history: readonly HistoryEntry[] = this.clients.history,
   ): Finding[] {
-    return judgeHistory(this.parts.workload, history, {
+    const findings = judgeHistory(this.parts.workload, history, {
       hasServiceWrites: this.#delivery.hasServiceWrites,
       hasJournals: this.#haveCrashedNodesJournals(),
       hasChecks: this.parts.checks.length > 0,
       hasForeignMessages: this.#hasForeignMessages,
     });
+    return [...findings, ...this.#elections?.checkRecovery() ?? []];
   }
 
   /** Whether nodes have crashed, and each of them has kept a journal that it uses. */
@@ -266,7 +267,7 @@ export class Engine {
       clients: this.clients,
       faults: this.faults,
       setUp: this.#setUp,
-      addedFaultCount: this.#plannedFaults.length,
+      addedFaults: this.#plannedFaults,
     });
   }
 

@@ -182,6 +182,7 @@ function describeMessage(
         : `The ${message} during operation ${operation}`;
     case "access":
     case "breach":
+    case "repeated":
     case "input":
       return `The ${message}`;
     case "last":

@@ -15,6 +15,7 @@ import { plural } from "../../../util/plural.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { plainFaults } from "../../runner/trace.ts";
 import { findCrash } from "../analysis/node_error.ts";
+import { listProblems } from "../analysis/problems.ts";
 import { hasLeaders } from "../replication.ts";
 import { listParticipants } from "../selection.ts";
 import { STACK_RULES } from "../stacks/rules.ts";
@@ -116,7 +117,11 @@ function electionPeriods(result: TestResult, messages: Messages): Period[] {
       kind === "partition" && at <= untilMs && untilMs <= until
     ),
   ]);
-  const candidates = faults.filter((fault) => relevant.has(fault));
+  // The messages of a failed recovery all come after the faults that led to it.
+  const hasStalled = listProblems(result)[0]?.kind === "no-recovery";
+  const candidates = faults.filter((fault) =>
+    hasStalled || relevant.has(fault)
+  );
   const middle = listMiddle(candidates);
   const shown = candidates.filter((fault) => !middle.includes(fault));
   const periods = [

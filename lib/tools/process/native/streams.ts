@@ -102,6 +102,16 @@ export class Streams {
     return hasInput || wasStdoutFull || wasStderrFull;
   }
 
+  /** Passes on the bytes in stdout, and returns whether there were any. */
+  takeOutput(): boolean {
+    let hasOutput = false;
+    drain(this.#stdout, (bytes) => {
+      hasOutput = true;
+      this.#host.output(bytes);
+    });
+    return hasOutput;
+  }
+
   /** Closes stdin. The output pipes belong to the caller. */
   close(): void {
     if (this.#isStdinOpen) libc.close(this.#stdin);

@@ -141,6 +141,7 @@ export class TracedProgram implements Guest {
     let thread: Thread | undefined;
     const { clock } = this.#node;
     const untilNs = clock.ns + MAX_AHEAD_NS;
+    const stopsAtOutput = this.#host.stopsAtOutput?.() ?? false;
     let callsLeft = calls;
     while (callsLeft > 0 && clock.ns < untilNs && !this.#root.exit) {
       thread = this.#scheduler.next(thread);
@@ -152,6 +153,7 @@ export class TracedProgram implements Guest {
         if (!isFree) callsLeft--;
         this.#stepper.step(thread, isFree ? 0 : CALL_NS);
         thread.process.goMonitor?.stopped(thread);
+        if (stopsAtOutput && this.#streams.takeOutput()) break;
       } else if (this.#streams.moveBytes()) {
         if (this.#host.isPipeFull?.()) break;
         callsLeft--; // a thread may be able to go on now

@@ -36,7 +36,7 @@ const ELECTION_STEP_MS = 1000;
 /** The limit ends a trial whose nodes flood each other. The real run reports that. */
 const MAX_TRIAL_EVENTS = 20_000;
 
-/** Each key is written once, so a lost write shows only as a missing key. */
+/** Most keys are written once, so a lost write shows only as a missing key. */
 const STRICT_LIN_KV: Workload = trusted({
   ...linKvWorkload,
   check: (history) =>
@@ -62,7 +62,7 @@ export async function withElections(
   choices: Choices,
   trialClass: NodeClass,
 ): Promise<Planned> {
-  const operations = WORKLOADS[usual.workload]?.writeOnce;
+  const operations = WORKLOADS[usual.workload]?.keyOperations;
   if (operations === undefined || !mayForceElections(choices)) return usual;
   const { hasPeerMessages, servedAtMs = 0 } = await playTrial(
     usual,
@@ -77,12 +77,13 @@ export async function withElections(
   const faults = named
     ? usual.faults.filter((kind) => kind !== "partition")
     : [];
+  const restarts = faults.includes("crash") && crashes !== "minority";
   const options: SimulationOptions = {
     seed,
     nodes: choices.nodes ?? Math.max(drawNodeCount(seed), needs),
     setUp,
     workload: chooseWorkload(usual),
-    elections: forceElections({ ...operations, electionMs }),
+    elections: forceElections({ ...operations, electionMs, restarts }),
     network: { latency: LATENCY },
     bytes: choices.bytes ? bytes : undefined,
     faults,

@@ -80,6 +80,7 @@ export function toTestResult(
     }),
     causedFaults: listCausedFaults(result, options),
     leadership: result.elections?.leadership,
+    finalReads: result.elections?.finalReads,
     history,
     dataKind,
     messages,
@@ -110,7 +111,7 @@ export function findDataKind(
 
 /**
  * Returns the few facts about a passed simulation that the verdict of a search
- * needs: its leaders, and its crashes.
+ * needs: its leaders, its final reads and its crashes.
  */
 export function toBriefResult(
   result: SimulationResult,
@@ -122,6 +123,7 @@ export function toBriefResult(
     outcome: "valid",
     causedFaults: faults.filter(({ kind }) => kind === "crash"),
     leadership: result.elections?.leadership,
+    finalReads: result.elections?.finalReads,
   };
 }
 

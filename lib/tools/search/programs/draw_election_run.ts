@@ -20,13 +20,13 @@ export function mayForceElections(
   seed: number,
 ): boolean {
   return !lacksElections && isElectionSeed(seed) &&
-    WORKLOADS[test.workload]?.writeOnce !== undefined &&
+    WORKLOADS[test.workload]?.keyOperations !== undefined &&
     test.nodeIds.length >= MIN_ELECTION_NODES;
 }
 
 /**
- * Returns the election run of a seed. Missing replies don't fail it, so it has
- * no demands on availability, and sends no request again.
+ * Returns the election run of a seed. Missing replies are normal there, so it
+ * has no demands on availability, and sends no request again.
  *
  * @param electionMs The time that the program needs for an election, if known.
  */
@@ -37,18 +37,25 @@ export function drawElectionRun(
 ): ScriptedRun {
   const random = new Random(seed, "run");
   const nodeIds = test.nodeIds.slice(0, fixed.nodeCount ?? drawNodeCount(seed));
+  const elections = drawElectionPlan(seed, {
+    electionMs,
+    restarts: kinds.includes("crash"),
+  });
+  const busyMs = random.pick(BUSY_MS);
+  // With interleaving, each write stops a node, so a kill can come between its reply and its file.
+  const interleaves = random.chance(0.5) ||
+    elections.steps.some(({ kind }) => kind === "restart");
   const options = {
     ...test,
     seed,
     nodeIds,
-    pace: { busyMs: random.pick(BUSY_MS), interleaves: random.chance(0.5) },
+    pace: { busyMs, interleaves },
     concurrency: nodeIds.length,
     isShort: true,
     forcesElections: true,
     availability: undefined,
     resends: false,
   };
-  const elections = drawElectionPlan(seed, electionMs);
   const periodMs = FAULTY_ELECTIONS * elections.electionMs;
   const faults = kinds.filter((kind) => kind !== "partition")
     .flatMap((kind) => drawFaults(options, kind, periodMs))

@@ -128,6 +128,14 @@ export const ROLES: Readonly<Record<`role:${Role}`, Fact>> = {
         text.includes(one.src) || text.includes(one.dest)
       ),
   ),
+  "role:repeated": role(
+    "It has no client at either end, and its type occurs several times.",
+    (one, run) =>
+      !hasClient(one) &&
+      run.messages.some((other) =>
+        other !== one && other.body.type === one.body.type
+      ),
+  ),
   "role:last": role(
     "Its node sent it while a request waited in vain.",
     (one, run) =>

@@ -85,6 +85,7 @@ Deno.test("facts and hints are not labelled as causes", () => {
     "kept-callback",
     "mishandled-callback",
     "late-input",
+    "kept-sending",
     "no-messages",
     "waiting",
     "silent",
@@ -128,6 +129,7 @@ Deno.test("a report shows the code and the extras that fit the cause", () => {
   ]);
   assertEquals(kindsWith("sourceToShow", "senders"), [
     "mishandled-callback",
+    "kept-sending",
     ...listKinds(RAFT_RULES),
     "stale-read",
   ]);

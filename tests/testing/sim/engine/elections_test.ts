@@ -1,7 +1,7 @@
 /** The option `elections` of a simulation. */
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { countLeaderChanges } from "../../../../lib/testing/elections/leader_watch.ts";
-import { REGISTERS_WRITTEN_ONCE } from "../../../../lib/testing/maelstrom/workloads/lin_kv.ts";
+import { REGISTER_OPERATIONS } from "../../../../lib/testing/maelstrom/workloads/lin_kv.ts";
 import {
   type ElectionOptions,
   forceElections,
@@ -11,13 +11,14 @@ import {
   type SimulationOptions,
   type TraceEvent,
 } from "../../../../lib/testing/sim/mod.ts";
+import { linKv, RpcError } from "../../../../lib/mod.ts";
 import { createSetUp, setUp } from "../../../fixtures/raft/raft.ts";
 
 const BASE: SimulationOptions = {
   seed: 2,
   setUp,
   workload: linKvWorkload,
-  elections: forceElections(REGISTERS_WRITTEN_ONCE),
+  elections: forceElections(REGISTER_OPERATIONS),
   network: { latency: { distribution: "constant", meanMs: 0 } },
 };
 
@@ -29,7 +30,18 @@ async function run(options: Partial<SimulationOptions> = {}) {
   return { ...result, ...result.elections, trace };
 }
 
-const range = (length: number) => [...Array(length).keys()];
+/** Nodes that share one store, and refuse all requests after its first write and read. */
+function servingOnce(): SimulationOptions["setUp"] {
+  let requestCount = 0;
+  return (node) => {
+    const serve = ({ body }: { body: { key: number } }) => {
+      if (++requestCount > 2) throw new RpcError(11, "gone");
+      return { value: body.key };
+    };
+    node.on<{ key: number }>("write", (request) => (serve(request), {}));
+    node.on<{ key: number }>("read", serve);
+  };
+}
 
 Deno.test("elections: the count of leader changes is the true one", async () => {
   for (const [seed, nodes] of [[1, 3], [2, 3], [3, 5]] as const) {
@@ -42,14 +54,17 @@ Deno.test("elections: the count of leader changes is the true one", async () => 
   }
 });
 
-Deno.test("elections: the plan's requests replace the load, the probes and the final operations", async () => {
+Deno.test("elections: the plan's requests replace the load and the final operations", async () => {
   const final = () => [{ f: "read", key: "final" }];
   const { history, operationCount, faults, outcome } = await run({
     workload: { ...linKvWorkload, final },
   });
   assertEquals(outcome, "pass");
-  assertEquals(history.map(({ index }) => index), range(operationCount));
-  assert(history.every(({ final, probe }) => !final && !probe));
+  const indexes = history.map(({ index }) => index);
+  assertEquals(new Set(indexes).size, history.length);
+  for (const { index, final, probe = false } of history) {
+    assertEquals([final, probe], [false, index >= operationCount]);
+  }
   assertEquals(faults, []);
 });
 
@@ -86,7 +101,7 @@ Deno.test("elections: requests need no replies, handlers need not end, and nodes
     },
   });
   assertEquals(violations, []);
-  assertEquals(history.length, operationCount);
+  assert(history.length >= operationCount);
   assert(history.every(({ error }) => error === "no reply"));
 });
 
@@ -109,7 +124,8 @@ Deno.test("elections: `onlyOperations` keeps the indexes of the requests", async
   const { history } = await run({ onlyOperations: [1, 4] });
   assertEquals(
     history.map(({ index, request }) => [index, request]),
-    [1, 4].map((index) => [index, whole.history[index]?.request]),
+    whole.history.filter(({ index }) => index === 1 || index === 4)
+      .map(({ index, request }) => [index, request]),
   );
 });
 
@@ -182,11 +198,13 @@ Deno.test("elections: wrong options are rejected by name", async () => {
 });
 
 Deno.test("forceElections: wrong options are rejected by name", () => {
-  const { write } = REGISTERS_WRITTEN_ONCE;
+  const { write } = REGISTER_OPERATIONS;
   const cases: [options: unknown, text: string][] = [
     [true, "'elections' must be an object"],
     [{ read: write }, "'elections.write' must be a function"],
     [{ write }, "'elections.read' must be a function"],
+    [{ write, read: write, cas: 1 }, "'elections.cas' must be a function"],
+    [{ write, read: write, restarts: 1 }, "'elections.restarts' must be true"],
     [{ write, read: write, electionMs: 0 }, "electionMs' must"],
   ];
   for (const [options, text] of cases) {
@@ -195,8 +213,63 @@ Deno.test("forceElections: wrong options are rejected by name", () => {
 });
 
 Deno.test("forceElections: slower elections make a run longer", async () => {
-  const options = { ...REGISTERS_WRITTEN_ONCE, electionMs: 4000 };
-  const usual = await run();
-  const slow = await run({ elections: forceElections(options) });
+  const options = { ...REGISTER_OPERATIONS, electionMs: 4000 };
+  // Without a leader, each step waits as long as it may.
+  const usual = await run({ setUp() {} });
+  const slow = await run({ setUp() {}, elections: forceElections(options) });
   assert(slow.simulatedMs > 1.5 * usual.simulatedMs);
+});
+
+Deno.test("elections: a cluster that stops serving fails, unless `recoveryMs` is 0", async () => {
+  const { violations } = await run({ setUp: servingOnce() });
+  assertEquals(
+    violations.map(({ check, kind }) => [check, kind]),
+    [["progress", "no-recovery"]],
+  );
+  const excused = await run({ setUp: servingOnce(), recoveryMs: 0 });
+  assertEquals(excused.violations, []);
+  assert(excused.finalReads.length > 0);
+});
+
+Deno.test("elections: after a crash, only nodes with a journal must serve again", async () => {
+  const faults = [{
+    kind: "crash",
+    at: 11_000,
+    until: 11_001,
+    node: "n0",
+  }] as const;
+  for (const usesJournal of [false, true]) {
+    const serve = servingOnce();
+    const { violations } = await run({
+      faults,
+      durationMs: 12_000,
+      setUp(node, process) {
+        if (usesJournal) process.journal.read();
+        serve(node, process);
+      },
+    });
+    assertEquals(violations.length, usesJournal ? 1 : 0);
+  }
+});
+
+Deno.test("forceElections: without `overwrite` and `cas`, each key is written once", async () => {
+  const { write, read } = REGISTER_OPERATIONS;
+  const countRewrites = async (elections: SimulationOptions["elections"]) => {
+    const { history } = await run({ seed: 4, elections });
+    const keys = history.filter(({ f }) => f !== "read").map(({ key }) => key);
+    return keys.length - new Set(keys).size;
+  };
+  assertEquals(await countRewrites(forceElections({ write, read })), 0);
+  assert(await countRewrites(BASE.elections) > 0);
+});
+
+Deno.test("forceElections: with `restarts`, replicas crash and recover from their journals", async () => {
+  const { chosenFaults, outcome, trace } = await run({
+    setUp: (node, { journal }) => linKv(node, { journal }),
+    elections: forceElections({ ...REGISTER_OPERATIONS, restarts: true }),
+  });
+  const crashCount = chosenFaults.filter(({ kind }) => kind === "crash").length;
+  assert(crashCount > 0);
+  assertEquals(trace.filter(({ e }) => e === "start").length, 3 + crashCount);
+  assertEquals(outcome, "pass");
 });

@@ -8,7 +8,7 @@ import { outcome } from "../../../support/outcome.ts";
 import { BUGS, programOf } from "../../../fixtures/bugs/bugs.ts";
 import { withGoBuild } from "./go_build.ts";
 import { GYRE } from "../../../support/gyre.ts";
-import { transcriptOf } from "../../../support/process/transcript.ts";
+import { PYTHON, transcriptOf } from "../../../support/process/transcript.ts";
 
 Deno.test("native: Go's monitor promptly frees the processor of a busy or blocked goroutine", () =>
   withGoBuild(["programs", "monitor.go"], async (bin) => {
@@ -77,3 +77,16 @@ Deno.test("native: only a Go program's own locks are chosen, even if it is strip
       );
     },
   ));
+
+Deno.test("native: a program that may be killed stops between its line and its next write", async () => {
+  const code = `import os; os.write(1, b"reply\\n"); os.write(1, b"saved\\n")`;
+  const pace = { busyMs: 0.1, interleaves: true };
+  for (const stopsAtOutput of [false, true]) {
+    const { lines, timesUs: [replyUs, savedUs] } = await transcriptOf(
+      [PYTHON, "-Sc", code],
+      { pace, stopsAtOutput },
+    );
+    assertEquals(lines, ["reply", "saved"]);
+    assertEquals(replyUs! < savedUs!, stopsAtOutput);
+  }
+});

@@ -236,3 +236,24 @@ test("the statistics have a row for election runs", async () => {
   const lines = engine.statistics(1)?.lines ?? [];
   assert(lines.some((line) => /^\(elections\) +2 /.test(line)));
 });
+
+test("a pass tells the search how its final reads have ended", async () => {
+  const { finalReads = [] } = (await engineOf(chatter).play(trial(2))).result;
+  assert(finalReads.length > 0);
+  assert(finalReads.every(({ status }) => status !== "ok"));
+});
+
+test("--faults crash lets the plan restart nodes", async () => {
+  const countRestarts = async (faults: Choices["faults"]) => {
+    const { result } = await engineOf(chatter, { faults }).play({
+      ...trial(2),
+      cut: { requests: [] },
+    });
+    // The added crashes begin at whole ms, and last longer.
+    return result.causedFaults.filter(({ kind, fromUs }) =>
+      kind === "crash" && fromUs % 1000 !== 0
+    ).length;
+  };
+  assertEquals(await countRestarts(["drift"]), 0);
+  assert(await countRestarts(["crash"]) > 0);
+});

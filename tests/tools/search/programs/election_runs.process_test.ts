@@ -150,29 +150,37 @@ test("an election run has the user's nodes and added faults, and no others", () 
   assertEquals(faultsOf(" --faults crash,partition"), new Set(["crash"]));
 });
 
+const request = (kind: "write" | "read", key: number) =>
+  ({ kind: "request", request: { kind, key } }) as const;
+
 function playSteps(
   steps: readonly Partial<Step>[],
   program = primary({ failsOver: true }),
+  cwd?: string,
 ) {
   const drawn = drawElectionRun(read(`${KV} --nodes 3`).space, 2);
-  const defaults = { awaitsReplies: true, pauseMs: 0, seed: 1, key: 1 };
+  const defaults = { awaits: "replies", pauseMs: 0, seed: 1 };
   const elections = {
     electionMs: 1000,
+    keyCount: 3,
     steps: steps.map((step) => ({ ...defaults, ...step }) as Step),
   };
   const script = { requests: [], faults: [], elections };
-  return playRun({ ...drawn, script }, { strict: false }, fakeMachine(program));
+  return playRun({ ...drawn, script }, { strict: false }, {
+    ...fakeMachine(program),
+    cwd,
+  });
 }
 
 test("a plan's partitions begin and end in the network, and its requests go to their roles", async () => {
   const { result, suspects } = await playSteps([
-    { kind: "write", to: "leader" },
+    { ...request("write", 1), to: "leader" },
     { kind: "cut", isolates: "leader" },
     { kind: "delay", share: 1e-9 },
-    { kind: "write", to: "cut-off", key: 2 },
-    { kind: "read", to: "leader" },
+    { ...request("write", 2), to: "cut-off" },
+    { ...request("read", 1), to: "leader" },
     { kind: "cut", isolates: "nobody" },
-    { kind: "read", to: "leader", key: 3, pauseMs: 500 },
+    { ...request("read", 3), to: "leader", pauseMs: 500 },
   ]);
   const { history, causedFaults: [partition], messages, leadership } = result;
   assertEquals(history.slice(0, 3).map(({ node }) => node), ["n0", "n0", "n1"]);
@@ -190,10 +198,84 @@ test("a plan's partitions begin and end in the network, and its requests go to t
 
 test("a request that is still open at the end of a plan is neither awaited nor blamed", async () => {
   const { result } = await playSteps(
-    [{ kind: "read", to: "any" }],
+    [{ ...request("read", 1), to: "any" }],
     () => () => NEVER,
   );
   assertEquals(result.history.map(({ unanswered }) => unanswered), ["timeout"]);
   assertEquals([result.outcome, findUnanswered(result)], ["valid", []]);
   assert(result.elapsedMs < PATIENT_CLIENT_MS);
+});
+
+/** The first node has all data. It refuses the requests that `refuses` selects. */
+const refusing =
+  (refuses: (body: Fields, count: number) => boolean): FakeProgram =>
+  (
+    node,
+  ) => {
+    const handle = primary({ failsOver: false })(node);
+    let count = 0;
+    return (body, src) => {
+      const isAtLeader = "key" in body &&
+        node.peers.every((id) => id > node.id);
+      const isRefused = isAtLeader && refuses(body, ++count);
+      return isRefused ? { type: "error", code: 11 } : handle(body, src);
+    };
+  };
+
+const stopsServing = refusing((_, count) => count > 31);
+
+test("a cluster that stops serving fails, shrinks, and repeats", async () => {
+  const { code, text } = await sim(`${KV} --nodes 3 --seed 8`, stopsServing);
+  assertEquals(code, 1, text);
+  assertMatch(text, /^Seed 8 fails: the cluster stopped serving\. In \d+ s/);
+  assertMatch(text, /Seen: the network was whole from/);
+  const [, line] = /Repeat: sim (.*--only-ops.*)/.exec(text)!;
+  assertEquals((await sim(line!, stopsServing)).code, 1);
+});
+
+test("after a restart, only nodes that have written a file must serve again", async () => {
+  const cwd = Deno.makeTempDirSync();
+  const listKinds = async () => {
+    const { result } = await playSteps(
+      [{ kind: "probe" }, { kind: "restart", victim: "leader" }, {
+        kind: "probe",
+      }],
+      (node) => {
+        const handle = primary({ failsOver: false })(node);
+        return (body, src) => body.key > 4 ? NEVER : handle(body, src);
+      },
+      cwd,
+    );
+    assert(result.causedFaults.some(({ kind }) => kind === "kill"));
+    return result.findings.filter(({ outcome }) => outcome === "fail")
+      .map(({ kind }) => kind);
+  };
+  try {
+    assertEquals(await listKinds(), []);
+    Deno.writeTextFileSync(`${cwd}/state`, "term 1");
+    assertEquals(await listKinds(), ["no-recovery"]);
+  } finally {
+    Deno.removeSync(cwd, { recursive: true });
+  }
+});
+
+test("an election run whose final reads all fail is no plain pass", async () => {
+  const program = refusing(({ type }) => type === "read");
+  const { code, text } = await sim(`${KV} --nodes 3 --seed 2`, program);
+  assertEquals(code, 0, text);
+  assertMatch(text, /^Seed 2 passed .*, but no final read succeeded/);
+});
+
+test("only --faults crash restarts nodes, and such a run can stop a node at each write", () => {
+  const listRestarting = (flags: string) =>
+    Array.from(
+      { length: 10 },
+      (_, i) => drawElectionRun(read(flags).space, 2 * i),
+    )
+      .filter(({ script }) =>
+        script.elections?.steps.some(({ kind }) => kind === "restart")
+      );
+  assertEquals(listRestarting(KV), []);
+  const runs = listRestarting(`${KV} --faults crash`);
+  assert(runs.length > 0 && runs.every(({ pace }) => pace?.interleaves));
 });

@@ -1,0 +1,62 @@
+/** Turns a probe that has failed into a finding. */
+import { groupBy } from "../../util/group_by.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
+import { lastItem, type NonEmpty } from "../../util/non_empty.ts";
+import { problem } from "../checkers/finding.ts";
+import {
+  type Finding,
+  type HistoryEntry,
+  requestTypeOf,
+} from "../checkers/history.ts";
+
+/** A period in which a cluster on a healthy network served no probe. */
+export interface Stall {
+  fromMs: number;
+  untilMs: number;
+}
+
+/**
+ * Returns the failure of a cluster that has stalled. It names one request for each way in which they failed.
+ *
+ * Promise: A cluster that served before the faults serves again once the network is whole.
+ * Source: docs/solutions/raft.md#recovery
+ */
+export function checkRecovery(
+  stall: Stall | undefined,
+  history: readonly HistoryEntry[],
+): Finding[] {
+  if (stall === undefined) return [];
+  const { fromMs, untilMs } = stall;
+  const probes = history.filter(({ probe, invokedAt }) =>
+    probe && invokedAt >= fromMs
+  );
+  const byOutcome = groupBy(probes, describeOutcome);
+  const counts = [...byOutcome]
+    .map(([outcome, { length }]) => `${length} ${outcome}`);
+  const seconds = Math.round((untilMs - fromMs) / 1000);
+  const text =
+    `the cluster stopped serving. In ${seconds} s on a healthy network, ${
+      joinWithAnd(counts)
+    }`;
+  const examples = [...byOutcome.values()].map(chooseExample)
+    .filter(({ status }) => status !== "ok");
+  const period = { fromMs, untilMs };
+  const facts = problem("no-recovery", examples, text, { period });
+  return [{ check: "progress", outcome: "fail", ...facts }];
+}
+
+/** Example: '"write" got error 11'. */
+function describeOutcome(entry: HistoryEntry): string {
+  const { status, code, unanswered } = entry;
+  const type = `"${requestTypeOf(entry)}"`;
+  if (status === "ok") return `${type} succeeded`;
+  if (unanswered) return `${type} got no reply`;
+  return `${type} got ${
+    code === undefined ? "a wrong reply" : `error ${code}`
+  }`;
+}
+
+/** Returns the request that has waited longest, or else the latest refusal. An early one may be correct. */
+function chooseExample(entries: NonEmpty<HistoryEntry>): HistoryEntry {
+  return entries[0].unanswered ? entries[0] : lastItem(entries);
+}
