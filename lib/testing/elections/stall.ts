@@ -38,8 +38,12 @@ export function checkRecovery(
     `the cluster stopped serving. In ${seconds} s on a healthy network, ${
       joinWithAnd(counts)
     }`;
-  const examples = [...byOutcome.values()].map(chooseExample)
-    .filter(({ status }) => status !== "ok");
+  const examples = [...byOutcome.values()].map((entries) =>
+    chooseExample(entries, probes[0]?.node)
+  )
+    .filter(({ status }) => status !== "ok")
+    // The diagnosis starts at the first one, and a silent node may be deadlocked.
+    .sort((a, b) => Number(!a.unanswered) - Number(!b.unanswered));
   const period = { fromMs, untilMs };
   const facts = problem("no-recovery", examples, text, { period });
   return [{ check: "progress", outcome: "fail", ...facts }];
@@ -56,7 +60,16 @@ function describeOutcome(entry: HistoryEntry): string {
   }`;
 }
 
-/** Returns the request that has waited longest, or else the latest refusal. An early one may be correct. */
-function chooseExample(entries: NonEmpty<HistoryEntry>): HistoryEntry {
-  return entries[0].unanswered ? entries[0] : lastItem(entries);
+/**
+ * Returns the request that has waited longest, or else a late refusal. An early
+ * refusal may be correct, and so may a follower's.
+ *
+ * @param leader The node that the probe has asked first.
+ */
+function chooseExample(
+  entries: NonEmpty<HistoryEntry>,
+  leader: string | undefined,
+): HistoryEntry {
+  if (entries[0].unanswered) return entries[0];
+  return entries.findLast(({ node }) => node === leader) ?? lastItem(entries);
 }

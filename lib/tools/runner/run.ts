@@ -523,7 +523,10 @@ export class TestRun {
 
   /** Returns the nodes whose stacks may show why a request got no reply. */
   #listSuspectNodes({ hang, answeredAgain }: Resent): string[] {
-    if (this.#elections || findWrongOutput(this.#record)) return [];
+    if (findWrongOutput(this.#record)) return [];
+    if (this.#elections) {
+      return this.#elections.listSilentNodes(this.#load.history);
+    }
     if (hang) return [hang.entry.node];
     const run = { ...this.#traffic.faultRecord, answeredAgain };
     return findSuspectNodes(run, this.#options.availability === 1);

@@ -53,6 +53,8 @@ export function findLeads(run: Failed): Lead[] {
   if (breaches.length > 0) {
     return breaches.flatMap((mark) => breachLeads(mark, run));
   }
+  const repeated = run.marks.filter(({ role }) => role === "repeated");
+  if (repeated.length > 0) return repeatedLeads(repeated, run);
   if (run.problem.check === SNAPSHOTS_CHECK) {
     return [{ name: "restore" }, { name: "save" }, ...placeLeads(run)];
   }
@@ -91,8 +93,10 @@ export function findLeads(run: Failed): Lead[] {
 /**
  * Whether the functions that a lead's code calls may have the mistake. They may
  * have computed a wrong value, but a wrong name is where the message is built.
+ * The callees of a stalled protocol would be nearly all of its code.
  */
 export function maySuspectCallees(run: Failed): boolean {
+  if (run.marks.some(({ role }) => role === "repeated")) return false;
   const output = findWrongOutput(run);
   if (output === undefined) return true;
   const { keys: missingFields = [], values = [] } = output;
@@ -122,6 +126,15 @@ function breachLeads({ m }: Mark, { table }: Failed): Lead[] {
   const message = table.at(m);
   const request = table.at(message?.request);
   return [...leadTo("sent", message), ...leadTo("handled", request)];
+}
+
+/** Leads only to the code that keeps sending some messages, and to the code that gets them. */
+function repeatedLeads(marks: readonly Mark[], { table }: Failed): Lead[] {
+  // The last message is the answer, whose handler should have ended the repeats.
+  return marks.toReversed().flatMap(({ m }) => [
+    ...leadTo("handled", table.at(m)),
+    ...leadTo("sent", table.at(m)),
+  ]);
 }
 
 /**

@@ -36,7 +36,12 @@ Deno.test("a stall counts the outcomes of its own probe, and of no other request
   assertEquals([finding?.outcome, finding?.period], ["fail", STALL]);
 });
 
-Deno.test("a stall names the request that has waited longest, and the latest refusal", () => {
-  const history = historyOf({ status: "ok" }, SILENT, REFUSED, SILENT, REFUSED);
-  assertEquals(checkRecovery(STALL, history)[0]?.operations, [1, 4]);
+Deno.test("a stall names the request that has waited longest, and then the latest refusal", () => {
+  const history = historyOf({ status: "ok" }, REFUSED, SILENT, SILENT, REFUSED);
+  assertEquals(checkRecovery(STALL, history)[0]?.operations, [2, 4]);
+});
+
+Deno.test("the leader's refusal is a better example than a follower's", () => {
+  const history = historyOf(REFUSED, REFUSED, { ...REFUSED, node: "n1" });
+  assertEquals(checkRecovery(STALL, history)[0]?.operations, [1]);
 });

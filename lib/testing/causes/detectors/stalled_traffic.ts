@@ -4,7 +4,11 @@
  */
 import { groupBy } from "../../../util/group_by.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
-import { bySendOrder, type TracedMessage } from "../messages/message.ts";
+import {
+  bySendOrder,
+  hasArrived,
+  type TracedMessage,
+} from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import { REACTION_MS } from "../messages/timing.ts";
@@ -68,16 +72,21 @@ function chooseExamples(
   groups: readonly NonEmpty<TracedMessage>[],
   table: MessageTable,
 ): RepeatedKind[] {
-  const inputs = groups.flatMap((group) => findInput(lastItem(group), table));
+  const inputs = groups.flatMap((group) => findInput(pickLast(group), table));
   return groups.map((group): RepeatedKind => {
     const input = inputs.find((message) => group.includes(message));
     return {
-      example: input ?? lastItem(group),
+      example: input ?? pickLast(group),
       flags: listFlags(group[0]),
       senders: [...new Set(group.map(({ src }) => src))].sort(),
       count: group.length,
     };
   }).sort((a, b) => bySendOrder(a.example, b.example));
+}
+
+/** Returns the last message that has arrived. The run may have ended before a later one did. */
+function pickLast(group: NonEmpty<TracedMessage>): TracedMessage {
+  return group.findLast(hasArrived) ?? lastItem(group);
 }
 
 /** Returns the message that another one directly answers, if there is one. */

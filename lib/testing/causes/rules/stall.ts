@@ -14,7 +14,7 @@ export const STALL_RULES: Rules<StalledTraffic> = {
     find: findStalledTraffic,
     // These follow a single request, and would blame whichever message came after it.
     hides: ["waiting", "silent", "undelivered"],
-    sourceToShow: "senders",
+    sourceToShow: "stuck",
     describe: describeTraffic,
     marks: ({ kind, repeated }) =>
       repeated.flatMap(({ example, count }) =>

@@ -53,6 +53,8 @@ export class Elections {
   /** The plan, without the steps that `onlyFaults` and `onlyOperations` omit. */
   readonly #plan: ElectionPlan;
   readonly #chase: Chase;
+  /** The steps that have sent a request. */
+  readonly #begunSteps = new Set<RequestStep>();
   readonly #chosenFaults: Fault[] = [];
   /** The active partition, and the active delays. */
   readonly #activeFaults = new Map<ChosenFault["kind"], ChosenFault>();
@@ -185,11 +187,12 @@ export class Elections {
     const operation = copyData(
       requireSync(created, `elections.${request.kind}`),
     );
-    // A probe sends several requests, which get their indexes after the plan's.
-    const probe = step.kind === "probe";
-    const index = probe
+    // Only a probe's first request has the index of its step, which shrinking selects.
+    const index = this.#begunSteps.has(step)
       ? clients.allocateIndex()
       : this.#requests.indexOf(step);
+    this.#begunSteps.add(step);
+    const probe = step.kind === "probe";
     clients.onceEnded(index, onEnded);
     this.#findIdleClient().enqueue({
       index,

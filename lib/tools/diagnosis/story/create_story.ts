@@ -70,7 +70,11 @@ export function createStory(
   const events = selectEvents(run, repeat?.senders, logs);
   const { places, caveats } = applyStackRules(stacked, events.arrows);
   const isValid = summary.verdict === "valid";
-  const requests = search ? requestCount(history) : summary.figures.operations;
+  // A failed recovery may have no other requests than its probes, so they count.
+  const omitsProbes = search && first.problem.kind !== "no-recovery";
+  const requests = omitsProbes
+    ? requestCount(history)
+    : summary.figures.operations;
   return {
     isSearch: search !== undefined,
     headline: createHeadline(first, ended),

@@ -123,13 +123,13 @@ Deno.test("a misused store or a lost value outranks an error, and a storm comes 
 Deno.test("a report shows the code and the extras that fit the cause", () => {
   assertEquals(kindsWith("sourceToShow", "frequent"), ["circle", "storm"]);
   assertEquals(kindsWith("sourceToShow", "stuck"), [
+    "kept-sending",
     "waiting",
     "silent",
     "operations",
   ]);
   assertEquals(kindsWith("sourceToShow", "senders"), [
     "mishandled-callback",
-    "kept-sending",
     ...listKinds(RAFT_RULES),
     "stale-read",
   ]);

@@ -30,12 +30,13 @@ async function run(options: Partial<SimulationOptions> = {}) {
   return { ...result, ...result.elections, trace };
 }
 
-/** Nodes that share one store, and refuse all requests after its first write and read. */
+/** Sets up a node that serves only during the first probe. That begins after 10 s, as there is no leader. */
 function servingOnce(): SimulationOptions["setUp"] {
-  let requestCount = 0;
   return (node) => {
+    let isServing = true;
+    node.after(10_500, () => isServing = false);
     const serve = ({ body }: { body: { key: number } }) => {
-      if (++requestCount > 2) throw new RpcError(11, "gone");
+      if (!isServing) throw new RpcError(11, "gone");
       return { value: body.key };
     };
     node.on<{ key: number }>("write", (request) => (serve(request), {}));
@@ -62,9 +63,12 @@ Deno.test("elections: the plan's requests replace the load and the final operati
   assertEquals(outcome, "pass");
   const indexes = history.map(({ index }) => index);
   assertEquals(new Set(indexes).size, history.length);
-  for (const { index, final, probe = false } of history) {
-    assertEquals([final, probe], [false, index >= operationCount]);
-  }
+  assertEquals(
+    indexes.filter((index) => index < operationCount),
+    [...Array(operationCount).keys()],
+  );
+  assert(history.every(({ final }) => !final));
+  assert(history.every(({ index, probe }) => probe || index < operationCount));
   assertEquals(faults, []);
 });
 
@@ -229,6 +233,11 @@ Deno.test("elections: a cluster that stops serving fails, unless `recoveryMs` is
   const excused = await run({ setUp: servingOnce(), recoveryMs: 0 });
   assertEquals(excused.violations, []);
   assert(excused.finalReads.length > 0);
+});
+
+Deno.test("elections: a failed recovery shrinks to its probes, and a request that lets time pass", async () => {
+  const { options } = await shrink({ ...BASE, setUp: servingOnce() });
+  assertEquals([options.onlyFaults, options.onlyOperations?.length], [[], 3]);
 });
 
 Deno.test("elections: after a crash, only nodes with a journal must serve again", async () => {
