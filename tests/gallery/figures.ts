@@ -49,12 +49,12 @@ export function wrongFigures(run: StoredRun): string[] {
       /messages per operation\s+#/,
       (ratio) => isRounded(ratio, internal.length / requests),
     ],
-    // The size of a short run leaves out the final requests and the probes.
+    // The size of a short run leaves out the final requests and the probes, unless those have failed.
     [
       /# requests?,/,
       (count) =>
         +count ===
-          (kind === "test"
+          (kind === "test" || diagnosis.headline.includes("stopped serving")
             ? requests
             : history.filter(({ final, probe, follows }) =>
               !final && !probe && follows === undefined

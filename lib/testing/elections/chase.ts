@@ -52,12 +52,11 @@ const MAX_VAIN_WAITS = 3;
 const LAST_REPLY_MS = 50;
 /** The time in which released messages arrive before a partition begins, in ms. */
 const ARRIVAL_MS = 1;
-
 /**
  * The time between a reply and the next request, in ms. Without it, the two would
  * count as concurrent, and a stale read could pass.
  */
-const SEQUENCE_MS = 0.1;
+const SEQUENCE_MS = 1;
 
 /** A fault of the network that a step has caused. */
 export type ChosenFault =
@@ -161,12 +160,12 @@ export class Chase {
     const isToPeer = src !== dest && nodeIds.includes(src) &&
       nodeIds.includes(dest);
     if (!isToPeer) return deliver();
-    const labelled = this.#answers.label(message);
+    const labelled = this.#answers.label(message, time.nowUs());
     const move = roles.see(labelled, time.nowUs());
     if (move) this.#messages.onMove(src, move);
     const arrive = () => {
       const isLost = roles.isCutOff(src) !== roles.isCutOff(dest);
-      if (!isLost) this.#answers.noteArrival(labelled);
+      if (!isLost) this.#answers.noteArrival(labelled, time.nowUs());
       deliver();
     };
     this.#messages.send({ ...labelled, deliver: arrive });

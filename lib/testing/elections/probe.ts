@@ -4,10 +4,10 @@ import type { KeyRequest } from "./key_request.ts";
 import type { Waiting } from "./waits.ts";
 
 /**
- * The wait between attempts doubles up to this many elections. More requests
+ * The time in which each node is asked once doubles up to this many elections. More requests
  * could keep a slow leader from ever catching up with its own log.
  */
-const MAX_GAP_ELECTIONS = 8;
+const MAX_ROUND_ELECTIONS = 8;
 
 /** Receives a request's entry when its client stops waiting, or `undefined` if it wasn't sent. */
 export type OnEnded = (entry: HistoryEntry | undefined) => void;
@@ -25,7 +25,11 @@ export interface ProbedCluster {
 /** One test of a cluster. A reply counts however late it comes. */
 export class Probe {
   readonly #cluster: ProbedCluster;
+  /** The key of a write that the cluster has taken. */
+  #takenKey: number | undefined;
   #hasSucceeded = false;
+  /** Whether any request has failed. */
+  #hasFailed = false;
   #isOver = false;
 
   constructor(cluster: ProbedCluster) {
@@ -34,49 +38,60 @@ export class Probe {
 
   /** Asks one node, and returns whether it has served within one election. */
   *tryNode(node: string): Waiting<boolean> {
-    let hasFailed = false;
-    this.#attempt([node], () => hasFailed = true);
+    this.#ask(node);
     yield {
       maxMs: this.#cluster.electionMs,
-      until: () => this.#hasSucceeded || hasFailed,
+      until: () => this.#hasSucceeded || this.#hasFailed,
     };
     return this.#hasSucceeded;
   }
 
-  /** Keeps asking all nodes, and returns whether any has served within `maxMs`. */
+  /**
+   * Asks the nodes in turn, and returns whether they have served within `maxMs`.
+   * Requests at the same moment could defeat each other, as Paxos's proposers do.
+   */
   *tryAllNodes(maxMs: number): Waiting<boolean> {
     const { nodeIds, electionMs } = this.#cluster;
-    let gapMs = electionMs;
+    let roundMs = electionMs;
     let leftMs = maxMs;
     while (leftMs > 0 && !this.#hasSucceeded) {
-      this.#attempt(nodeIds, () => {});
-      yield { maxMs: gapMs, until: () => this.#hasSucceeded };
-      leftMs -= gapMs;
-      gapMs = Math.min(2 * gapMs, MAX_GAP_ELECTIONS * electionMs);
+      for (const node of nodeIds) {
+        this.#ask(node);
+        yield {
+          maxMs: roundMs / nodeIds.length,
+          until: () => this.#hasSucceeded,
+        };
+      }
+      leftMs -= roundMs;
+      roundMs = Math.min(2 * roundMs, MAX_ROUND_ELECTIONS * electionMs);
     }
     this.#isOver = true;
     return this.#hasSucceeded;
   }
 
   /**
-   * Writes a key at each node. Each key that was taken is then read at all of
-   * these nodes, because a protocol may serve reads and writes at different ones.
+   * Sends a node a write, and then a read. Once any write was taken, it sends only
+   * the read, because a protocol may serve the two at different nodes.
    */
-  #attempt(nodes: readonly string[], onFailure: () => void): void {
-    const send = (request: KeyRequest, node: string, onOk: () => void) => {
-      if (this.#hasSucceeded || this.#isOver) return;
-      this.#cluster.send(request, node, (entry) => {
-        if (entry?.status === "ok") onOk();
-        else onFailure();
-      });
-    };
-    for (const writer of nodes) {
-      const key = this.#cluster.takeKey();
-      send({ kind: "write", key }, writer, () => {
-        for (const reader of nodes) {
-          send({ kind: "read", key }, reader, () => this.#hasSucceeded = true);
-        }
+  #ask(node: string): void {
+    const key = this.#takenKey;
+    if (key !== undefined) {
+      return this.#send({ kind: "read", key }, node, () => {
+        this.#hasSucceeded = true;
       });
     }
+    const newKey = this.#cluster.takeKey();
+    this.#send({ kind: "write", key: newKey }, node, () => {
+      this.#takenKey ??= newKey;
+      this.#ask(node);
+    });
+  }
+
+  #send(request: KeyRequest, node: string, onSuccess: () => void): void {
+    if (this.#hasSucceeded || this.#isOver) return;
+    this.#cluster.send(request, node, (entry) => {
+      if (entry?.status === "ok") onSuccess();
+      else this.#hasFailed = true;
+    });
   }
 }

@@ -2,11 +2,12 @@ import { assertEquals } from "@std/assert";
 import { Answers } from "../../../lib/testing/elections/answers.ts";
 
 /** Sends messages such as "ab:x", from a to b with type x. Returns which are answers. Those with "!" are lost. */
-function findAnswers(conversation: string): boolean[] {
+function findAnswers(conversation: string, gapMs = 0): boolean[] {
   const answers = new Answers();
-  return conversation.split(" ").map(([src, dest, , type, lost]) => {
-    const sent = answers.label({ src: src!, dest: dest!, type: type! });
-    if (!lost) answers.noteArrival(sent);
+  return conversation.split(" ").map(([src, dest, , type, lost], i) => {
+    const nowUs = i * gapMs * 1000;
+    const sent = answers.label({ src: src!, dest: dest!, type: type! }, nowUs);
+    if (!lost) answers.noteArrival(sent, nowUs);
     return sent.type !== type;
   });
 }
@@ -20,4 +21,10 @@ Deno.test("only the first message back is an answer, and only to a message that 
   for (const other of ["ab:x ba:y ba:x", "ab:x! ba:x", "ab:x bc:x ca:x"]) {
     assertEquals(findAnswers(other).includes(true), false, other);
   }
+});
+
+Deno.test("messages that arrive together get one answer each", () => {
+  const conversation = "ab:x ab:x ba:x ba:x ba:x";
+  assertEquals(findAnswers(conversation).slice(2), [true, true, false]);
+  assertEquals(findAnswers(conversation, 100).slice(2), [true, false, false]);
 });

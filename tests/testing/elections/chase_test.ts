@@ -44,7 +44,8 @@ Deno.test("a step waits for the replies of connected nodes, and then for its pau
   const read = { ...READ, awaits: "replies" } as const;
   const steps = [CUT, STRANDED, WRITE, { ...read, pauseMs: 7 }];
   const { times, endMs } = play(steps, { replyMs: 300 });
-  assertEquals(Math.floor(gapsOf(times).at(-1)!), 307);
+  const gapMs = gapsOf(times).at(-1)!;
+  assert(307 <= gapMs && gapMs < 310);
   assert(endMs > times.at(-1)! + 300);
 });
 

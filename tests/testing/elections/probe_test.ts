@@ -67,6 +67,14 @@ Deno.test("it is enough that one node takes a write, and another returns it", ()
   assertEquals(play(STEPS, { serves }).chase.stall, undefined);
 });
 
+Deno.test("a cluster that drops rival requests recovers, because it gets one at a time", () => {
+  const { times, chase } = play(STEPS, refusingFor(20 * ELECTION_MS));
+  const retriesMs = times.filter((ms) => ms > 5000 && ms < 20_000);
+  assert(retriesMs.length > 3);
+  assertEquals(new Set(retriesMs).size, retriesMs.length);
+  assertEquals(chase.stall, undefined);
+});
+
 Deno.test("a reply counts however late it comes", () => {
   const { chase } = play([PROBE, CUT, PROBE], { replyMs: 4 * ELECTION_MS });
   assertEquals(chase.stall, undefined);

@@ -3,6 +3,7 @@
  * They prove no cause, but a refusal that never ends shows where to look.
  */
 import { groupBy } from "../../../util/group_by.ts";
+import { isJsonObject } from "../../../util/json_types.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import {
   bySendOrder,
@@ -52,10 +53,13 @@ export function findStalledTraffic(
 
 /**
  * Returns a message's fields that are `true` or `false`, and an error's code. In any
- * protocol, they tell a refusal from an acceptance of the same type.
+ * protocol, they tell a refusal from an acceptance of the same type. They may be
+ * inside a wrapper such as `payload`.
  */
 function listFlags({ body }: TracedMessage): RepeatedKind["flags"] {
-  return Object.entries(body).filter(([name, value]) =>
+  const fields = [body, ...Object.values(body).filter(isJsonObject)]
+    .flatMap((object) => Object.entries(object));
+  return fields.filter(([name, value]) =>
     typeof value === "boolean" || (body.type === "error" && name === "code")
   );
 }

@@ -49,6 +49,16 @@ Deno.test("errors are counted by code, and other values don't separate messages"
   );
 });
 
+Deno.test("a refusal is recognized inside a wrapper, but not in a list of entries", () => {
+  const { repeated = [] } = findStalledTraffic(stall((run) => {
+    run.send("n1", "n0", {
+      payload: { ok: false },
+      entries: [{ isNew: true }],
+    });
+  })) ?? {};
+  assertEquals(repeated.map(({ flags }) => flags), [[["ok", false]]]);
+});
+
 Deno.test("only a few kinds are listed: the most frequent ones", () => {
   const { messages = [] } = findStalledTraffic(stall((run) => {
     for (const kind of upTo(9)) {

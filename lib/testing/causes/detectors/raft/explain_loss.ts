@@ -10,7 +10,6 @@ import { endOf, type Position, type RaftEvents, type Vote } from "./events.ts";
 import type { LeaderLog } from "./leader_logs.ts";
 import type { LogFacts } from "./log_facts.ts";
 import { type Commit, lastMessageOf, type Loss } from "./lost_entries.ts";
-import { keepsLogsOnDisk } from "./restarts.ts";
 import {
   hasVoteAgainstOwnLog,
   isBehind,
@@ -181,7 +180,7 @@ function explainHolder(
       reason: { ...found, setback: "restart" },
       messages: [step, receipt],
       crash,
-      remedy: keepsLogsOnDisk(facts) ? undefined : { kind: "store-raft-state" },
+      remedy: { kind: "store-raft-state" },
     };
   }
   const shorter = events.successes.find(({ message, append }) =>

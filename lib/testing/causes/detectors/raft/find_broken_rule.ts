@@ -9,10 +9,11 @@ import type { RaftRun } from "./events.ts";
 import { type Crash, explainCrash } from "./explain_crash.ts";
 import { explainDispute } from "./explain_dispute.ts";
 import { explainLoss } from "./explain_loss.ts";
-import { collectLogFacts } from "./log_facts.ts";
+import { collectLogFacts, type LogFacts } from "./log_facts.ts";
 import { listLosses } from "./lost_entries.ts";
 import { explainMismatch } from "./mismatches.ts";
 import { readEvents } from "./read_events.ts";
+import { keepsLogsOnDisk } from "./restarts.ts";
 import { listNewEntries } from "./write_entries.ts";
 
 /** Whether people write Raft for this kind of data. */
@@ -27,7 +28,7 @@ export function findBrokenRule(table: MessageTable): RaftCause | undefined {
   const facts = collectLogFacts(run);
   const loss = facts && listLosses(facts)[0];
   const mismatch = facts?.mismatches[0];
-  return earliestOf([
+  return chooseEarliest(facts, [
     findDoubleVotes(run.events, table)[0],
     findTwoLeaders(run.events),
     loss && explainLoss(loss, facts),
@@ -44,10 +45,11 @@ export function findRaftCause(subject: Subject): RaftCause | undefined {
   const run = crash || disputes.length > 0 ? readRun(table) : undefined;
   if (run === undefined) return undefined;
   const facts = collectLogFacts(run);
-  if (crash) return earliestOf(explainCrash(crash, run, facts));
+  if (crash) return chooseEarliest(facts, explainCrash(crash, run, facts));
   if (facts === undefined) return undefined;
   const entries = listNewEntries(facts);
-  return earliestOf(
+  return chooseEarliest(
+    facts,
     disputes.flatMap((dispute) => explainDispute(dispute, entries, facts)),
   );
 }
@@ -67,9 +69,14 @@ function findCrash({ pipeEvents }: MessageTable): Crash | undefined {
     : { node: exit.node, atMs: exit.t };
 }
 
-function earliestOf(
+/** Returns the earliest cause. Nodes that have a disk aren't told to use one, as they may have another bug. */
+function chooseEarliest(
+  facts: LogFacts | undefined,
   causes: readonly (RaftCause | undefined)[],
 ): RaftCause | undefined {
-  return causes.filter((cause) => cause !== undefined)
-    .sort((a, b) => a.atMs - b.atMs)[0];
+  const [earliest] = causes.filter((cause) => cause !== undefined)
+    .sort((a, b) => a.atMs - b.atMs);
+  const isFixInDoubt = earliest?.remedy?.kind === "store-raft-state" &&
+    facts !== undefined && keepsLogsOnDisk(facts);
+  return isFixInDoubt ? { ...earliest, remedy: undefined } : earliest;
 }

@@ -246,6 +246,22 @@ Deno.test("the filter of a broken rule selects the blamed node and the period of
   });
 });
 
+Deno.test("a node that votes again after a restart gets no fix if it has kept its log", () => {
+  const fixWith = (lastTerms: number[]) =>
+    findBrokenRule(
+      playScript((run) => {
+        run.commitAtN0().grant(run.requestVote("n0", "n1", 2, [1]));
+        run.restart("n1").grant(run.requestVote("n2", "n1", 2, [1]));
+        run.requestVote("n1", "n0", 3, lastTerms);
+      }).table(),
+    );
+  const causes = [fixWith([]), fixWith([1])];
+  assertEquals(
+    causes.map((cause) => [cause?.kind, cause?.remedy?.kind]),
+    [["two-votes", "store-raft-state"], ["two-votes", undefined]],
+  );
+});
+
 Deno.test("a restarted voter is not told to store its log if some node has kept one across a restart", () => {
   const fixAfter = (showLog: RaftScript) => {
     const run = playScript((run) => {
