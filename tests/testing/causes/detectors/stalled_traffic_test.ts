@@ -2,7 +2,13 @@ import { assertEquals } from "@std/assert";
 import { findStalledTraffic } from "../../../../lib/testing/causes/detectors/stalled_traffic.ts";
 import { findCauses } from "../../../../lib/testing/causes/rules/rules.ts";
 import { ALL_RULES } from "../../../../lib/testing/causes/rules/programs.ts";
-import { present, Run, upTo } from "../../../support/explain/scripted_run.ts";
+import {
+  nameMessage,
+  present,
+  Run,
+  tell,
+  upTo,
+} from "../../../support/explain/scripted_run.ts";
 
 const PROBLEM = {
   kind: "no-recovery",
@@ -69,7 +75,8 @@ Deno.test("only a few kinds are listed: the most frequent ones", () => {
 });
 
 Deno.test("messages that only forward the clients' requests are left out", () => {
-  const { messages = [] } = findStalledTraffic(stall((run) => {
+  const { messages = [] } = findStalledTraffic(stall((run, ms) => {
+    if (ms < 500) return;
     run.operation({ f: "write", unanswered: "timeout" });
     run.send("n1", "n0", { type: "forward" });
     for (const peer of ["n1", "n2"]) run.send("n0", peer, { type: "beat" });
@@ -97,7 +104,25 @@ Deno.test("nothing is counted for another problem, or if messages are missing", 
   );
 });
 
-Deno.test("a stall is not blamed on the message that followed one request", () => {
-  const causes = findCauses(ALL_RULES, stall(() => {}));
-  assertEquals(causes.map(({ kind }) => kind), ["kept-sending"]);
+Deno.test("without ids, the example of a request is the one that the shown answer follows", () => {
+  const { messages = [] } = findStalledTraffic(stall((run) => {
+    run.send("n0", "n1", { type: "append" });
+    run.wait(1).send("n1", "n0", { type: "no" }, { travelMs: Infinity });
+    run.send("n0", "n2", { type: "append" });
+  })) ?? {};
+  assertEquals(messages.map(nameMessage), ["n0>n1 append", "n1>n0 no"]);
+});
+
+Deno.test("nodes that never talk get only the time at which the network was whole", () => {
+  assertEquals(
+    tell(findStalledTraffic(stall(() => {}))),
+    "the network was whole from 1000 ms on",
+  );
+});
+
+Deno.test("a stall is not blamed on silence after one request, or on the RPC that followed it", () => {
+  for (const each of [() => {}, (run: Run) => void run.ask("n0", "n1")]) {
+    const causes = findCauses(ALL_RULES, stall(each));
+    assertEquals(causes.map(({ kind }) => kind), ["kept-sending"]);
+  }
 });

@@ -12,6 +12,7 @@ import {
   addForgottenTerm,
   addForgottenVote,
 } from "../../../../lib/testing/elections/scenes/restarts.ts";
+import { addReign } from "../../../../lib/testing/elections/scenes/reign.ts";
 import { Random } from "../../../../lib/util/random.ts";
 import { ELECTION_MS, play } from "../ideal_cluster.ts";
 
@@ -25,6 +26,28 @@ function playScene(add: (writer: PlanWriter) => void, seed = 1) {
   const story = played.events.filter((event) => event !== "delay").join(", ");
   return { ...played, story, writer };
 }
+
+Deno.test("reigns end with a cut, and have writes and reads at new and at deposed leaders", () => {
+  const writer = new PlanWriter(new Random(1, "scene"), ELECTION_MS);
+  for (let i = 0; i < 100; i++) {
+    addReign(writer, 0);
+    assertEquals(writer.plan.steps.at(-1)?.kind, "cut");
+  }
+  addReign(writer, 100);
+  const requests = writer.plan.steps.flatMap((step) =>
+    step.kind === "request" ? `${step.request.kind} at ${step.to}` : []
+  );
+  assertEquals(
+    new Set(requests),
+    new Set([
+      "write at leader",
+      "write at any",
+      "write at cut-off",
+      "read at leader",
+      "read at cut-off",
+    ]),
+  );
+});
 
 Deno.test("a lost answer: the node that got a write is cut off, and another node replaces the value", () => {
   const receivers = new Set<string>();
