@@ -28,3 +28,16 @@ Deno.test("messages that arrive together get one answer each", () => {
   assertEquals(findAnswers(conversation).slice(2), [true, true, false]);
   assertEquals(findAnswers(conversation, 100).slice(2), [true, false, false]);
 });
+
+Deno.test("a burst of arrivals excuses only the messages that follow it at once", () => {
+  const answers = new Answers();
+  const request = { src: "a", dest: "b", type: "x" };
+  const answersAt = (nowUs: number) =>
+    answers.label({ src: "b", dest: "a", type: "x" }, nowUs).type !== "x";
+  const arrive = (timesUs: number[]) =>
+    timesUs.forEach((nowUs) => answers.noteArrival(request, nowUs));
+  arrive([1e6, 1e6, 1e6]);
+  assertEquals([1e6, 2e6, 2e6].map(answersAt), [true, true, false]);
+  arrive([3e6, 4e6, 4e6]);
+  assertEquals([4e6, 4e6, 4e6].map(answersAt), [true, true, false]);
+});

@@ -176,3 +176,28 @@ Deno.test("the chase keeps the results of the final reads, and of no others", ()
   const { chase } = play([READ, { ...READ, isFinal: true }]);
   assertEquals(chase.finalReads.length, 1);
 });
+
+Deno.test("a follower's restart is no change of leader", () => {
+  const restart = {
+    kind: "restart",
+    victim: "follower",
+    awaits: "follower",
+  } as const;
+  const { chase } = play([restart, { ...WRITE, pauseMs: 5000 }], {
+    hasAnswers: true,
+  });
+  assertEquals([chase.leadership.takeovers.length, chase.stall], [
+    1,
+    undefined,
+  ]);
+  assertEquals(
+    play([restart, CUT], { hasAnswers: true }).events.at(-1),
+    "cut a",
+  );
+});
+
+Deno.test("a voter of an earlier election is not restarted", () => {
+  const voter = { kind: "restart", victim: "voter" } as const;
+  const { events } = play([CUT, WRITE, HEAL, voter], { hasAnswers: true });
+  assertEquals(events, ["cut a", "write b"]);
+});

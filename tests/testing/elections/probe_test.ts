@@ -105,3 +105,27 @@ Deno.test("a run whose nodes elect no leader skips to its probe, and goes on fro
   const { events } = play([...rounds, PROBE, READ], { failoverMs: 1e8 });
   assertEquals(events.slice(3), ["write a", "read a", "read a"]);
 });
+
+Deno.test("a refusal is followed at once by the next attempt, and attempts never stop for long", () => {
+  const { times } = play(
+    [PROBE, { ...PROBE, pauseMs: 2000 }],
+    refusingFor(Infinity),
+  );
+  const attemptsMs = times.slice(2);
+  const gapsMs = attemptsMs.slice(1).map((ms, i) => ms - attemptsMs[i]!);
+  assert(gapsMs[0]! < ELECTION_MS / 10);
+  assert(Math.max(...gapsMs) < 5 * ELECTION_MS);
+});
+
+Deno.test("a probe ends with its first success, and sends nothing afterwards", () => {
+  const { events, times } = play(STEPS, refusingFor(20 * ELECTION_MS));
+  assertEquals(events.slice(-3).map((event) => event.split(" ")[0]), [
+    "write",
+    "read",
+    "read",
+  ]);
+  assert(times.at(-1)! - times.at(-2)! < ELECTION_MS / 10);
+
+  const late = play([PROBE, { ...WRITE, pauseMs: 1e6 }], { replyMs: 100_000 });
+  assert(late.requests.every(({ kind }) => kind === "write"));
+});

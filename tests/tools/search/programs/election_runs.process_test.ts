@@ -279,3 +279,20 @@ test("only --faults crash restarts nodes, and such a run can stop a node at each
   const runs = listRestarting(`${KV} --faults crash`);
   assert(runs.length > 0 && runs.every(({ pace }) => pace?.interleaves));
 });
+
+test("a node stops at its output only while a restart waits", async () => {
+  const answers: unknown[] = [];
+  const program: FakeProgram = (node) => {
+    const handle = primary({ failsOver: false })(node);
+    return (body, src) => {
+      if ("key" in body) answers.push(node.options.stopsAtOutput?.());
+      return handle(body, src);
+    };
+  };
+  const write = { ...request("write", 1), to: "leader" } as const;
+  await playSteps(
+    [write, write, { kind: "restart", victim: "leader" }],
+    program,
+  );
+  assertEquals(answers, [false, true]);
+});
