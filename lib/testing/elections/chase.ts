@@ -57,6 +57,8 @@ const ARRIVAL_MS = 1;
  * count as concurrent, and a stale read could pass.
  */
 const SEQUENCE_MS = 1;
+/** A kill comes this long after its node's message, in ms, so that a timeline has them in order. */
+const KILL_MS = 0.01;
 
 /** A fault of the network that a step has caused. */
 export type ChosenFault =
@@ -304,6 +306,7 @@ export class Chase {
     }
     const node = roles.chooseVictim(step);
     if (node === undefined) return;
+    yield { maxMs: KILL_MS };
     if (step.victim === "leader") {
       this.#open.clear();
       this.#expectElection();

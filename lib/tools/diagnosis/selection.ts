@@ -22,7 +22,12 @@ import { groupBy } from "../../util/group_by.ts";
 import type { SentBy } from "./analysis/source_lines.ts";
 import { type Case, isFlood } from "./case.ts";
 import { isContradiction } from "./contradiction.ts";
-import { isHeartbeatOrAnswer, isReplicated } from "./replication.ts";
+import { findLateArrival, findReplacedWrite } from "./conflict_context.ts";
+import {
+  isHeartbeatOrAnswer,
+  isReplicated,
+  isReplicatedConflict,
+} from "./replication.ts";
 import {
   findErrorMoment,
   lastMessagesBefore,
@@ -211,6 +216,17 @@ function replicationGroups(
     ...involved.map((entry) => clientExchange(entry, table)),
     ...[...leads, ...evidence, ...copies].map(alone),
     ...lastMessagesBefore(errorMoment, run, isNews).map(alone),
+    ...isReplicatedConflict(run) ? conflictGroups(run) : [],
+  ];
+}
+
+/** Returns the groups that help to understand replies that contradict each other. */
+function conflictGroups(run: BlamedCase): Group[] {
+  const { involved, history, table } = run;
+  const writes = involved.flatMap((entry) => findReplacedWrite(entry, history));
+  return [
+    ...writes.map((entry) => clientExchange(entry, table)),
+    ...findLateArrival(run).map(alone),
   ];
 }
 

@@ -74,16 +74,6 @@ export class ForcedElections {
     return checkRecovery(this.#chase.stall, history);
   }
 
-  /** Returns the nodes whose missing replies a failed recovery names. Other missing replies are normal. */
-  listSilentNodes(history: readonly HistoryEntry[]): string[] {
-    const [failure] = this.checkRecovery(history);
-    return history
-      .filter(({ index, unanswered }) =>
-        unanswered && failure?.operations?.includes(index)
-      )
-      .map(({ node }) => node);
-  }
-
   /** Plays the plan. Its faults have ended when this resolves. */
   play(): Promise<void> {
     return new Promise((resolve) => this.#chase.start(resolve));

@@ -525,7 +525,9 @@ export class TestRun {
   #listSuspectNodes({ hang, answeredAgain }: Resent): string[] {
     if (findWrongOutput(this.#record)) return [];
     if (this.#elections) {
-      return this.#elections.listSilentNodes(this.#load.history);
+      // Missing replies are normal there, unless the cluster has stopped serving.
+      const [failure] = this.#elections.checkRecovery(this.#load.history);
+      return failure?.nodes?.slice(0, 1) ?? [];
     }
     if (hang) return [hang.entry.node];
     const run = { ...this.#traffic.faultRecord, answeredAgain };

@@ -150,7 +150,11 @@ Deno.test("a step can wait for a follower's next message, and restart that follo
   const steps = [{ ...WRITE, pauseMs: 30 }, restart];
   const { events, times } = play(steps, { hasAnswers: true, heartbeatMs: 100 });
   assertMatch(events.join(), /^write a,restart [bc]$/);
-  assertEquals(gapsOf(times), [75], "the next heartbeat has just arrived");
+  assertEquals(
+    gapsOf(times).map(Math.round),
+    [75],
+    "the next heartbeat has just arrived",
+  );
   assertEquals(play(steps).events, ["write a"], "no follower has answered");
 });
 

@@ -20,8 +20,8 @@ export const STALL_RULES: Rules<StalledTraffic> = {
       repeated.flatMap(({ example, count }) =>
         mark(example, "repeated", { label: { kind, text: `one of ${count}` } })
       ),
-    blame: ({ atMs, messages }) => ({
-      filter: { fromMs: messages[0]?.sentMs ?? atMs },
+    blame: ({ atMs }) => ({
+      filter: { fromMs: atMs },
     }),
   },
 };

@@ -89,7 +89,7 @@ export function findTellingStacks(result: TestResult): Stacks | undefined {
  */
 export function listStuckStacks(result: TestResult): Stacks[] {
   const { stacks = [], history, causedFaults, failure } = result;
-  const firstNode = findFirstProblemTimeout(result)?.node;
+  const firstNode = findFirstProblemNode(result);
   const completedWithFaults = causedFaults.length > 0 && failure === undefined;
   const isStuck = (node: string) =>
     !completedWithFaults || missedFinalRequest(history, node);
@@ -99,13 +99,14 @@ export function listStuckStacks(result: TestResult): Stacks[] {
   ];
 }
 
-/** Returns the first operation of the first problem, if that operation got no reply. */
-function findFirstProblemTimeout(result: TestResult): HistoryEntry | undefined {
+/** Returns the node of the first problem, if that node gave no reply, or its cluster has stopped serving. */
+function findFirstProblemNode(result: TestResult): string | undefined {
   const [problem] = listProblems(result);
+  if (problem?.kind === "no-recovery") return problem.nodes?.[0];
   const operation = problem?.operations?.[0];
   return result.history.find(({ index, unanswered }) =>
     unanswered && index === operation
-  );
+  )?.node;
 }
 
 /** Whether a node has left one of the requests at the end of a test unanswered. */

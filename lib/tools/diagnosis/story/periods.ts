@@ -233,6 +233,10 @@ function faultPeriod(
   const endText = kind === "crash" ? `${node} restarts` : `the ${kind} ends`;
   const end = until < Infinity ? { atMs: until, text: endText } : undefined;
   const period = { kind: "fault", fromMs, end, node } as const;
+  if (kind === "crash" && until === fromMs) {
+    const text = `Gyre kills ${node}, and restarts it`;
+    return { ...period, end: undefined, isMoment: true, text };
+  }
   if (kind === "crash") return { ...period, text: `Gyre kills ${node}` };
   if (kind === "pause") return { ...period, text: `Gyre pauses ${node}` };
   if (kind !== "partition") return { ...period, text: faultText(fault) };

@@ -67,6 +67,13 @@ Deno.test("a lost answer: the node that got a write is cut off, and another node
   assert(receivers.has("a") && receivers.size > 1, "leaders and followers");
 });
 
+Deno.test("after a lost answer, the leader sometimes stays for seconds, so that a timeout can cause a retry", () => {
+  const calmMs = SEEDS.map((seed) => playScene(addLostAnswer, seed))
+    .filter(({ story }) => !story.includes("cut a"))
+    .map(({ times }) => times.at(-1)! - times[0]!);
+  assert(calmMs.length > 0 && calmMs.every((ms) => ms > ELECTION_MS));
+});
+
 Deno.test("old replies: the old leader gets two reads of a key that the new leader has written", () => {
   const { story, requests } = playScene(addOldReplies);
   assertMatch(story, /cut a, write b, read a, read a$/);

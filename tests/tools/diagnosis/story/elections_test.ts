@@ -179,6 +179,14 @@ Deno.test("an election run shows the restart of a shown node", () => {
   assert(rows.includes("until 3.000 s, Gyre kills n1"));
 });
 
+Deno.test("a kill with an immediate restart is one row", () => {
+  const causedFaults = [crashFault("n1", 2000, 2000)];
+  const rows = timelineOf(
+    lostWrite(() => {}, { ...ledBy(["n0", 500]), causedFaults }),
+  );
+  assert(rows.includes("Gyre kills n1, and restarts it"));
+});
+
 Deno.test("many leaders share a row that names each of them", () => {
   const leaders = ledBy(["n0", 500], ["n1", 2000], ["n2", 3000], ["n0", 4000], [
     "n2",
