@@ -8,6 +8,7 @@ import type { ElectionPlan } from "./plan.ts";
 import { AFTER_REPLIES, PlanWriter } from "./plan_writer.ts";
 import { addLongAbsence, addShortAbsence } from "./scenes/absence.ts";
 import { addLostAnswer } from "./scenes/lost_answer.ts";
+import { addOldEntry } from "./scenes/old_entry.ts";
 import { addOldReplies } from "./scenes/old_replies.ts";
 import { addReign } from "./scenes/reign.ts";
 import {
@@ -15,13 +16,14 @@ import {
   addForgottenTerm,
   addForgottenVote,
 } from "./scenes/restarts.ts";
+import { addRivals } from "./scenes/rivals.ts";
 
 /** The time of an election, unless a longer one was measured, in ms. */
 export const DEFAULT_ELECTION_MS = 1000;
 /** A smaller cluster has no majority once its leader is cut off. */
 export const MIN_ELECTION_NODES = 3;
 
-/** The number of scenes of each kind in a run. */
+/** The number of scenes of each kind in a run. Each run also has one with rivals, and one with an old entry. */
 interface Style {
   /** Whether the run begins with two absences of a follower. */
   hasAbsences: boolean;
@@ -35,10 +37,10 @@ interface Style {
  * reigns. Longer runs cost more for each leader, because logs and final reads grow.
  */
 const STYLES: readonly [Style, ...Style[]] = [
-  { hasAbsences: true, reigns: 3, lostAnswers: 0, oldReplies: 0 },
-  { hasAbsences: false, reigns: 10, lostAnswers: 0, oldReplies: 0 },
-  { hasAbsences: false, reigns: 4, lostAnswers: 3, oldReplies: 3 },
-  { hasAbsences: false, reigns: 10, lostAnswers: 0, oldReplies: 0 },
+  { hasAbsences: true, reigns: 1, lostAnswers: 0, oldReplies: 0 },
+  { hasAbsences: false, reigns: 8, lostAnswers: 0, oldReplies: 0 },
+  { hasAbsences: false, reigns: 2, lostAnswers: 3, oldReplies: 3 },
+  { hasAbsences: false, reigns: 8, lostAnswers: 0, oldReplies: 0 },
 ];
 /** The number of leaders that read all keys. A node's state may differ from its log. */
 const FINAL_LEADERS = 3;
@@ -92,6 +94,8 @@ export function drawElectionPlan(
   const hasRestarts = !random.chance(NO_RESTARTS_CHANCE) && restarts;
   const scenes = random.shuffle([
     ...repeat(style.reigns, (writer) => addReign(writer, maxStrandedWrites)),
+    addRivals,
+    addOldEntry,
     ...repeat(style.lostAnswers, addLostAnswer),
     ...repeat(style.oldReplies, addOldReplies),
     ...hasRestarts ? RESTART_SCENES : [],

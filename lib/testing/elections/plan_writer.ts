@@ -19,6 +19,7 @@ export type Waits = Partial<Pick<Timing, "awaits" | "pauseMs">>;
 export const AFTER_REPLIES: Waits = { awaits: "replies" };
 
 type Receiver = ClientStep["to"];
+type CutOptions = Partial<Pick<CutStep, "keepsInFlight" | "tiesElection">>;
 
 /** The steps and the keys of a plan so far. */
 export class PlanWriter {
@@ -72,9 +73,9 @@ export class PlanWriter {
   cut(
     isolates: CutStep["isolates"],
     waits: Waits = {},
-    { keepsInFlight = false }: { keepsInFlight?: boolean } = {},
+    { keepsInFlight = false, tiesElection = this.random.chance(TIE_CHANCE) }:
+      CutOptions = {},
   ): void {
-    const tiesElection = this.random.chance(TIE_CHANCE);
     this.#add({ kind: "cut", isolates, tiesElection, keepsInFlight }, waits);
   }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // $ gyre test -w lin-kv --node-count 3 --concurrency 2n --time-limit 20 --rate 5 --nemesis partition --nemesis-interval 2
 // $ gyre test -w lin-kv --node-count 3 --concurrency 2n --time-limit 20 --rate 20 --nemesis partition --nemesis-interval 2
-// $ gyre sim -w lin-kv --nodes 3
+// $ gyre sim -w lin-kv --nodes 3 --seed 6
 const node = require("./node.cjs");
 
 const TICK_MS = 200;

@@ -6,6 +6,8 @@ import {
   addShortAbsence,
 } from "../../../../lib/testing/elections/scenes/absence.ts";
 import { addLostAnswer } from "../../../../lib/testing/elections/scenes/lost_answer.ts";
+import { addOldEntry } from "../../../../lib/testing/elections/scenes/old_entry.ts";
+import { addRivals } from "../../../../lib/testing/elections/scenes/rivals.ts";
 import { addOldReplies } from "../../../../lib/testing/elections/scenes/old_replies.ts";
 import {
   addForgottenEntry,
@@ -46,6 +48,22 @@ Deno.test("reigns end with a cut, and have writes and reads at new and at depose
       "read at leader",
       "read at cut-off",
     ]),
+  );
+});
+
+Deno.test("rivals: an election is tied, and its winner and the next leader both get a write", () => {
+  const { story, writer } = playScene(addRivals);
+  assertMatch(story, /cut a, cut b, write b, write a$/);
+  const tie = writer.plan.steps.find((step) =>
+    step.kind === "cut" && step.isolates === "leader"
+  );
+  assert(tie?.kind === "cut" && tie.tiesElection);
+});
+
+Deno.test("an old entry: two leaders keep a write each, and the first returns without a new one", () => {
+  assertMatch(
+    playScene(addOldEntry).story,
+    /cut a, write a, cut b, write b, cut a, write b$/,
   );
 });
 

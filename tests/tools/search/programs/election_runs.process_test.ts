@@ -79,7 +79,7 @@ const proxy: FakeProgram = (node) => ({ msg_id: _, ...request }) =>
 for (const workload of ["lin-kv", "txn-list-append"]) {
   test(`a write that a new leader lacks fails ${workload}, shrinks, and repeats`, async () => {
     const program = primary({ failsOver: true });
-    const flags = `-w ${workload} --bin BIN --seed 2`;
+    const flags = `-w ${workload} --bin BIN --seed 6`;
     const { code, text } = await sim(flags, program);
     assertEquals(code, 1, text);
     assertMatch(text, /Smallest failing run: 3 nodes, 2 requests, [12] fault/);
