@@ -95,7 +95,7 @@ function findMainCause(causes: readonly AnyCause[]): AnyCause | undefined {
  */
 export function provenCause(result: TestResult): AnyCause["kind"] | undefined {
   const kind = listCauses(result).find(isProven)?.kind;
-  return kind && (ALL_RULES[kind].shrinksTo ?? kind);
+  return kind === undefined ? undefined : ALL_RULES[kind].shrinksTo ?? kind;
 }
 
 /** Whether a cause explains the failure, rather than being a hint or an observation. */
