@@ -57,9 +57,15 @@ function findMissedBlocks(
   outline: Outline,
   counts: readonly LineCounts[],
 ): Block[] {
-  const ran = new Set(counts.flatMap((count) => count.ran));
-  const missed = counts.flatMap((count) => count.missed);
-  const counted = [...new Set([...ran, ...missed])]
+  const lines = counts.flatMap(({ lines = [], ran = [], missed = [] }) => [
+    ...lines,
+    ...ran.map((line) => ({ line, count: 1 })),
+    ...missed.map((line) => ({ line, count: 0 })),
+  ]);
+  const ran = new Set(
+    lines.filter(({ count }) => count > 0).map(({ line }) => line),
+  );
+  const counted = [...new Set(lines.map(({ line }) => line))]
     .filter((line) => outline.hasCode(line)).sort((a, b) => a - b);
   const ranInOrder = counted.filter((line) => ran.has(line));
   let ranSoFar = 0;

@@ -228,14 +228,14 @@ function mergeCounts(
   functions: readonly LineCounts[],
 ): LineCounts {
   const source = textOf(file).split("\n");
-  const ran = new Set(functions.flatMap((counts) => counts.ran));
+  const ran = new Set(functions.flatMap((counts) => counts.ran ?? []));
   const isReliable = (line: number) => {
     const text = source[line - 1]?.trim() ?? "";
     return ![NO_STATEMENT, MACRO, SIGNATURE].some((pattern) =>
       pattern.test(text)
     );
   };
-  const missed = functions.flatMap((counts) => counts.missed)
+  const missed = functions.flatMap((counts) => counts.missed ?? [])
     .filter((line) => !ran.has(line) && isReliable(line));
   return { file, ran: [...ran], missed };
 }

@@ -70,15 +70,29 @@ export function asHandler(stack: Stack): Stack {
   return stack.slice(0, 1).map((place) => ({ ...place, isHandler: true }));
 }
 
-/** The line numbers of a file, by whether their code ran. Lines without code may be in neither list. */
+/** How often the lines of a file ran in one process. Lines without code may be missing. */
 export interface LineCounts {
   file: string;
-  ran: readonly number[];
+  lines?: readonly LineCount[];
+  ran?: readonly number[];
+  missed?: readonly number[];
+}
+
+/**
+ * The count of one source line. It is the number of times that the line's first
+ * statement has started, so the line that opens a branch has the count of its
+ * condition. A line whose count is uncertain has no entry.
+ */
+export interface LineCount {
+  line: number;
+  count: number;
   /**
-   * The lines that never ran. They include the body of a function or a branch
-   * that was never entered, but not the line that opens it.
+   * The time of the line's first run, in ms on the clock of the run's messages.
+   * It is negative during the set-up, and missing if it is unknown.
    */
-  missed: readonly number[];
+  firstMs?: number | undefined;
+  /** The time of the line's last run, on the same clock. */
+  lastMs?: number | undefined;
 }
 
 /** The memory of a stopped program. */
