@@ -2,7 +2,6 @@
 import { join } from "node:path";
 import { javascript } from "../../lib/tools/languages/javascript/javascript.ts";
 import type { RawReport } from "../../lib/tools/languages/javascript/report.ts";
-import { COUNTS_VARIABLE } from "../../lib/tools/languages/shared/observer.ts";
 import type { ProcessOptions } from "../../lib/tools/process/machine.ts";
 import { type EndCount, startCount } from "./counters.ts";
 
@@ -20,10 +19,8 @@ export class ScriptObserver {
   #endCount: EndCount | undefined;
 
   /** Observes one process. */
-  watch({ reports: folder, probe }: ProcessOptions): Watch {
-    if (probe!.variables({})[COUNTS_VARIABLE] === "1") {
-      this.#endCount ??= startCount();
-    }
+  watch({ reports: folder }: ProcessOptions): Watch {
+    this.#endCount ??= startCount();
     const writes: [number, string][] = [];
     const report: RawReport = {
       runtime: javascript.name,

@@ -1,7 +1,9 @@
 /** Wraps a process, so that a caller can change some of its methods. */
 import type { NodeProcess } from "./machine.ts";
 
-type Overrides = Partial<Pick<NodeProcess, "signal" | "dumpStacks" | "stop">>;
+type Overrides = Partial<
+  Pick<NodeProcess, "send" | "signal" | "dumpStacks" | "stop">
+>;
 
 /**
  * Returns a process that forwards everything except `overrides` to `process`.

@@ -96,6 +96,8 @@ export interface ProcessOptions {
    * process also asks by itself, for example when it notices an endless loop.
    */
   onStackRequest?(): void;
+  /** Called before each of the program's turns in virtual time. */
+  beforeRun?: (() => void) | undefined;
   /**
    * Called after each of the program's turns in virtual time, with the real
    * time that the turn took.

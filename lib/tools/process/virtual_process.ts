@@ -291,7 +291,8 @@ export class VirtualProcess implements NodeProcess {
     if (this.#isPaused || this.#outputWatch.isPipeFull) return;
     const nowUs = this.#time.nowUs();
     this.#clock.advanceTo(nowUs, this.#clockSteps.int(1000));
-    const { onRun } = this.#options;
+    const { beforeRun, onRun } = this.#options;
+    beforeRun?.();
     const startMs = onRun ? performance.now() : 0;
     const hasInput = this.#inputUs <= nowUs;
     if (hasInput) this.#passInput();

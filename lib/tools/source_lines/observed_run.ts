@@ -17,7 +17,6 @@ import type {
 import { RUNTIMES } from "../languages/runtimes.ts";
 import { pathsIn, textOf } from "../languages/shared/folders.ts";
 import {
-  COUNTS_VARIABLE,
   REAL_TIME_VARIABLE,
   type Report,
   REPORTS_VARIABLE,
@@ -31,6 +30,7 @@ import { openMachine, realMachine } from "../process/open_machine.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { Stacks } from "../runner/threads/stacks.ts";
+import { SharedClock, shiftLineTimes } from "./shared_clock.ts";
 import { startInRealTime, startWithStacks } from "./watched_process.ts";
 
 /** One start of a node's program. */
@@ -67,8 +67,6 @@ export interface ObserverOptions {
   source: Source | undefined;
   /** The runtimes that the program may have. */
   runtimes: readonly Runtime[];
-  /** Whether the reports must say which lines ran. */
-  needsCounts: boolean;
   /** Whether a node has stopped answering in the failed run. */
   isStuck: boolean;
   /** Whether a node may still wait for a reply. The default is `isStuck`. */
@@ -103,19 +101,23 @@ export async function observedRun(
   play: (options: TestOptions, machine: Machine) => Promise<TestResult>,
 ): Promise<ObservedRun> {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "gyre-observers-")));
+  let clock: SharedClock | undefined;
   try {
     const observation = new Observation(folder, options, observing);
     const machine = options.pace
       ? await openMachine(options)
       : realMachine(observing.holdMs);
+    clock = new SharedClock(folder, machine.time, !options.pace);
+    const beforeRun = clock.publish.bind(clock);
     const observingMachine: Machine = {
       ...machine,
-      start: (usual) => observation.start(machine, usual),
+      start: (usual) => observation.start(machine, { ...usual, beforeRun }),
     };
     const observedOptions = { ...options, ...observation.command };
     const result = await play(observedOptions, observingMachine);
-    return { result, ...await observation.collect() };
+    return { result, ...await observation.collect(result.startUs) };
   } finally {
+    clock?.close();
     rmSync(folder, { recursive: true, force: true });
   }
 }
@@ -198,10 +200,15 @@ export class Observation {
     });
   }
 
-  /** Reads the reports. Call it after all processes have ended. */
-  async collect(): Promise<Omit<ObservedRun, "result">> {
+  /**
+   * Reads the reports. Call it after all processes have ended.
+   *
+   * @param startUs The time of the first request on the machine's clock.
+   */
+  async collect(startUs = 0): Promise<Omit<ObservedRun, "result">> {
     for (const [i, process] of this.#processes.entries()) {
-      process.report = await this.#readMainReport(this.#reportFolder(i));
+      const report = await this.#readMainReport(this.#reportFolder(i));
+      process.report = report && shiftLineTimes(report, startUs);
     }
     return { processes: this.#processes, printed: this.#printed };
   }
@@ -214,7 +221,6 @@ export class Observation {
     let variables: Variables = {
       ...env,
       [REPORTS_VARIABLE]: reportFolder,
-      [COUNTS_VARIABLE]: this.#options.needsCounts ? "1" : "0",
       [REAL_TIME_VARIABLE]: this.#program.isRealTime ? "1" : "0",
     };
     for (const addLoader of this.#loaders) variables = addLoader(variables);

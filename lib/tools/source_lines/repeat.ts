@@ -151,7 +151,7 @@ export async function observe(
   const observing = {
     source,
     runtimes: listObservableRuntimes(options.bin, source),
-    ...chooseObservations(failed, options),
+    ...chooseObservations(failed),
     holdMs,
     onUnobserved: () => unobserved.abort(),
   };
@@ -171,14 +171,10 @@ export async function observe(
  * they record only what the failure needs.
  */
 export function chooseObservations(
-  failed: Pick<FailedRun, "ended" | "first">,
-  { pace }: Pick<TestOptions, "pace">,
-): Pick<ObserverOptions, "needsCounts" | "isStuck" | "mayWait"> {
-  const { first } = failed;
+  { first }: Pick<FailedRun, "first">,
+): Pick<ObserverOptions, "isStuck" | "mayWait"> {
   const isStuck = first.symptoms.silent !== undefined;
   return {
-    // In real time, Python's observer detects a loop by counting the lines that run.
-    needsCounts: wantsUnusedCode(failed) || (isStuck && !pace),
     isStuck,
     mayWait: isStuck || openRequests(first).length > 0,
   };

@@ -58,6 +58,10 @@ export async function startInRealTime(
   }
 
   return delegateTo(process, {
+    send(line) {
+      options.beforeRun?.();
+      process.send(line);
+    },
     signal: (name) => name === "SIGKILL" ? kill() : process.signal(name),
     dumpStacks: reportOnce, // the report contains the stacks
     stop: () => reportOnce().then(() => process.stop()),

@@ -34,7 +34,7 @@ async function unreleasedIn(bin: string, name: string) {
   assert(command !== "help");
   const { processes } = await observedRun(
     { ...command.options, seed: 1 },
-    { source: undefined, runtimes: [go], needsCounts: true, isStuck: true },
+    { source: undefined, runtimes: [go], isStuck: true },
     (options, machine) => new TestRun(options, machine, { print() {} }).run(),
   );
   const { report } = processes.find(({ node }) => node === "n0")!;

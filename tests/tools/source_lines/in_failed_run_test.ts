@@ -109,23 +109,16 @@ Deno.test("repeat: unused code is wanted after a kept callback, or after an omis
   );
 });
 
-Deno.test("repeat: a stuck node needs its stacks, and in real time its counts, too", async () => {
+Deno.test("repeat: only a stuck node needs its stacks", async () => {
   const first = await observe(BROADCAST, neverTells);
-  const pace = { busyMs: 1, interleaves: false };
-  const wanted = (symptoms: object, options: object) =>
+  const wanted = (symptoms: object) =>
     Object.entries(
       chooseObservations({
-        ended: first.ended,
         first: { ...first, symptoms: { key: "", ...symptoms } },
-      }, options),
+      }),
     )
       .filter(([, isWanted]) => isWanted).map(([name]) => name);
-  assertEquals(wanted({}, {}), []);
-  assertEquals(wanted({ keepsCallback: true }, { pace }), ["needsCounts"]);
-  assertEquals(wanted({ silent: "n0" }, { pace }), ["isStuck", "mayWait"]);
-  assertEquals(wanted({ silent: "n0" }, {}), [
-    "needsCounts",
-    "isStuck",
-    "mayWait",
-  ]);
+  assertEquals(wanted({}), []);
+  assertEquals(wanted({ keepsCallback: true }), []);
+  assertEquals(wanted({ silent: "n0" }), ["isStuck", "mayWait"]);
 });

@@ -42,7 +42,6 @@ async function start(
     {
       source: undefined,
       runtimes: [RUNTIME],
-      needsCounts: false,
       isStuck: false,
       onUnobserved: () => events.push("unobserved"),
       ...options,
@@ -77,8 +76,8 @@ async function start(
 }
 
 test("observation: an observer wraps the command, and gets its settings as variables", async () => {
-  const settings = async (pace: object | undefined, needsCounts: boolean) => {
-    const { observation, given } = await start(pace, { needsCounts });
+  const settings = async (pace: object | undefined) => {
+    const { observation, given } = await start(pace);
     assertEquals(observation.command, { bin: "wrapper", args: ["node"] });
     const { GYRE_REPORTS, ...others } = given.probe!.variables({ A: "a" });
     assertEquals([GYRE_REPORTS, given.probe!.takes("")], [
@@ -88,14 +87,12 @@ test("observation: an observer wraps the command, and gets its settings as varia
     return others;
   };
   const common = { A: "a", LOADED: "yes" };
-  assertEquals(await settings({}, true), {
+  assertEquals(await settings({}), {
     ...common,
-    GYRE_COUNTS: "1",
     GYRE_REAL_TIME: "0",
   });
-  assertEquals(await settings(undefined, false), {
+  assertEquals(await settings(undefined), {
     ...common,
-    GYRE_COUNTS: "0",
     GYRE_REAL_TIME: "1",
   });
   const outside = await start({}, { runtimes: [{ observer: {} } as Runtime] });

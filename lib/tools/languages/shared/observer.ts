@@ -14,14 +14,18 @@ import type { Place } from "./place.ts";
 
 /** This variable names the folder for an observer's report. */
 export const REPORTS_VARIABLE = "GYRE_REPORTS";
-/** This variable is "1" if the report needs line counts. Without them, an observer may save time. */
-export const COUNTS_VARIABLE = "GYRE_COUNTS";
 /** This variable is "1" in real time. */
 export const REAL_TIME_VARIABLE = "GYRE_REAL_TIME";
 /** The file with which an observer announces itself, in real time. */
 export const WATCHING_FILE = "watching";
 /** The file with which Gyre asks for the report, in real time. */
 export const END_FILE = "end";
+/**
+ * The file with the machine's time in ms, as a 64-bit float. It is in the parent
+ * of the folder for the report. An observer takes the times of lines from it,
+ * and Gyre moves them to the clock of the run's messages.
+ */
+export const CLOCK_FILE = "clock";
 /** An observer records no more output than this, in characters. */
 export const MAX_RECORDED = 100_000_000;
 
@@ -56,6 +60,8 @@ export interface Report {
   handlers?: readonly (readonly [type: string, stack: Stack])[];
   /** The code that was computing at the end. */
   running?: Stack | undefined;
+  /** The calls with which the program has ended itself, such as `sys.exit`. */
+  exit?: Stack | undefined;
   /** The calls that took a lock which was never released, although they have returned. */
   unreleased?: readonly Place[] | undefined;
   /** The time at which the program was built, in ms since 1970. Newer source may have other lines. */

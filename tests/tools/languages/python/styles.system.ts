@@ -11,7 +11,6 @@ import { installPauses } from "../../../../lib/tools/languages/python/pauses.ts"
 import { installModules } from "../../../../lib/tools/languages/python/probe.ts";
 import type { Variables } from "../../../../lib/tools/languages/runtime.ts";
 import {
-  COUNTS_VARIABLE,
   REAL_TIME_VARIABLE,
   REPORTS_VARIABLE,
 } from "../../../../lib/tools/languages/shared/observer.ts";
@@ -80,7 +79,6 @@ class Style extends Project {
     const observer = {
       ...modules,
       [REPORTS_VARIABLE]: this.path("reports"),
-      [COUNTS_VARIABLE]: "1",
       [REAL_TIME_VARIABLE]: "1",
     };
     const withPauses = installPauses(folder);

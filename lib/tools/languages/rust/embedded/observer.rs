@@ -69,7 +69,6 @@ unsafe extern "C" fn start() {
         return;
     };
     PATHS.get_or_init(|| ["json.log", "json"].map(|end| format!("{folder}/rust.{end}")));
-    OMITS_COUNTS.store(env::var("GYRE_COUNTS").as_deref() != Ok("1"), SeqCst);
     let mut action = [0; 19];
     (action[0], action[17]) = (on_signal as *const () as usize, SA_SIGINFO);
     sigaction(SIGURG, &action, 0);

@@ -13,12 +13,19 @@ import sys
 from _gyre_files import is_own
 from _gyre_isolation.imports import StandardImports
 from _gyre_isolation.originals import get_ident, settrace, sleep
-from _gyre_isolation.threads import start_hidden_thread, wrap_new_threads
-from _gyre_isolation.variables import can_trace, keep_variables
+from _gyre_isolation.signals import handles_recurring_signal
+from _gyre_isolation.threads import start_hidden_thread
+
+from . import counters, exits
+
+if sys.version_info >= (3, 12):
+    from . import monitoring as events
+else:
+    from . import tracing as events
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from types import CodeType, FrameType
+    from types import FrameType
     from typing import Any, Callable, Tuple
 
     Stack = Tuple[Tuple[str, int, str], ...]
@@ -33,18 +40,11 @@ POLL_SECONDS = 0.02
 LOOP_LINES = 5000
 LOOP_SECONDS = 0.2
 
-modules: list[CodeType] = []
-ran: set[tuple[str, int]] = set()
 stacks: dict[Stack, int] = {}
 # Text is recorded before it enters a buffer. Bytes may repeat that text.
 text_writes: list[tuple[int, str]] = []
 byte_writes: list[tuple[int, str]] = []
 recorded = 0
-# The number of lines that have run, and the thread of the last one.
-steps = 0
-last_thread = 0
-# Lines may run unseen in a forked process, or under another tracer.
-sees_all_lines = os.environ["GYRE_COUNTS"] == "1"
 
 
 def callers(frame: FrameType | None) -> list[FrameType]:
@@ -111,56 +111,39 @@ def recording_os_write(fd: int, data: Any, write: Callable[..., int] = os.write)
     return count
 
 
-@keep_variables
-def trace_call(frame: FrameType, event: str, argument: Any) -> Any:
-    code = frame.f_code
-    if not is_own(code.co_filename):
-        return None
-    if not can_trace(code):
-        lose_sight()
-        return None
-    if code.co_name == "<module>":
-        modules.append(code)
-    return trace_line
+def watch_hiding_places() -> None:
+    """Gives up the counts if the program's code may run without line events."""
 
+    def set_trace(function: Any) -> None:
+        counters.lose_sight()
+        settrace(function)
 
-@keep_variables
-def trace_line(frame: FrameType, event: str, argument: Any) -> Any:
-    global steps, last_thread
-    steps += 1
-    last_thread = get_ident()
-    ran.add((frame.f_code.co_filename, frame.f_lineno))
-    return trace_line
+    def set_handler(number: int, handler: Any, signal: Any = _signal.signal) -> Any:
+        previous = signal(number, handler)
+        # The handler could run inside the observer's callback, which has no events.
+        if handles_recurring_signal():
+            counters.lose_sight()
+        return previous
 
-
-def lose_sight() -> None:
-    global sees_all_lines
-    sees_all_lines = False
-
-
-def replace_trace(function: Any) -> None:
-    if function is not trace_call:
-        lose_sight()
-    settrace(function)
-
-
-def with_trace(function: Callable[..., Any]) -> Callable[..., Any]:
-    def run(*args: Any, **keywords: Any) -> None:
-        settrace(trace_call)
-        function(*args, **keywords)
-
-    return run
+    sys.settrace = set_trace
+    replace_until_exit(_signal, "signal", set_handler)
+    if hasattr(os, "register_at_fork"):
+        os.register_at_fork(before=counters.lose_sight)
 
 
 def looping_thread() -> int | None:
-    steps_before, recorded_before = steps, recorded
+    steps, recorded_before = counters.freeze(), recorded
+    events.resume_hot_lines()
     sleep(LOOP_SECONDS)
-    is_busy = steps - steps_before >= LOOP_LINES and recorded == recorded_before
-    return last_thread if is_busy else None
+    is_busy = len(steps) >= LOOP_LINES and recorded == recorded_before
+    return steps[-1] if is_busy else None
 
 
 def start(folder: str) -> None:
+    exit_now, pid = os._exit, os.getpid()
+
     def report(frame: FrameType | None = None, looping: int | None = None) -> None:
+        counters.freeze()
         frames = {**sys._current_frames(), get_ident(): frame}
         running = stack_of(callers(frames.pop(looping, None))) if looping else ()
         settrace(None)
@@ -171,11 +154,19 @@ def start(folder: str) -> None:
             threads = [callers(one) for one in frames.values()]
             write_report(folder, threads, running, loaded)
 
-    def end(frame: FrameType | None, looping: int | None = None) -> None:
+    def end(frame: FrameType | None, looping: int | None = None, code: int = 0) -> None:
         try:
             report(frame, looping)
         finally:
-            os._exit(0)
+            exit_now(code)
+
+    def report_and_exit(status: int) -> None:
+        if os.getpid() != pid or not isinstance(status, int):
+            exit_now(status)
+        exits.note_call(stack_of(callers(sys._getframe())))
+        # The other threads must send nothing while the report is written.
+        os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
+        end(None, code=status)
 
     def await_end() -> None:
         while not os.path.exists(f"{folder}/end"):
@@ -187,18 +178,11 @@ def start(folder: str) -> None:
         start_hidden_thread(await_end)
     else:
         _signal.signal(_signal.SIGQUIT, lambda _, frame: end(frame))
-    atexit.register(report)
-    if hasattr(os, "register_at_fork"):
-        os.register_at_fork(before=lose_sight)
     sys.set_coroutine_origin_tracking_depth(ORIGIN_DEPTH)
     watch_stream(sys.stdout)
     watch_stream(sys.stdout.buffer)
     replace_until_exit(os, "write", recording_os_write)
-    if sees_all_lines:
-        trace_lines()
-
-
-def trace_lines() -> None:
-    wrap_new_threads(with_trace)
-    sys.settrace = replace_trace
-    settrace(trace_call)
+    replace_until_exit(os, "_exit", report_and_exit)
+    watch_hiding_places()
+    events.start()
+    atexit.register(report)

@@ -2,26 +2,18 @@
 
 from __future__ import annotations
 
-import dis
 import gc
 import json
 import os
 import sys
-import traceback
-from types import CodeType, FrameType, ModuleType
+from types import FrameType, ModuleType
 from typing import Any, Iterable, Sequence, Tuple
 
 from _gyre_files import is_own
 
-from . import (
-    byte_writes,
-    modules,
-    ran,
-    sees_all_lines,
-    stack_of,
-    stacks,
-    text_writes,
-)
+from . import byte_writes, counters, stack_of, stacks, text_writes
+from .exits import exit_stack, stack_of_traceback
+from .statements import count_lines
 from .waits import blocked_handlers, has_time_limit, tasks
 
 Call = Tuple[str, int, str]
@@ -51,8 +43,11 @@ def write_report(
         report[kind].append(places_of(stack_of(frames)))
     if running:
         report["running"] = places_of(running)
-    if sees_all_lines and "multiprocessing.spawn" not in sys.modules:
-        report["counts"] = [counts_of(module) for module in modules]
+    exit = exit_stack()
+    if exit:
+        report["exit"] = places_of(exit)
+    if counters.sees_all_lines and "multiprocessing.spawn" not in sys.modules:
+        report["counts"] = count_lines()
     with open(f"{folder}/python-{os.getpid()}.json", "w") as file:
         file.write(json.JSONEncoder().encode(report))  # dumps may be replaced.
 
@@ -77,14 +72,9 @@ def dead_tasks() -> list[Any]:
 
 def error_of(task: Any) -> dict[str, Any]:
     error = task.exception()
-    calls = [
-        (frame.f_code.co_filename, line, frame.f_code.co_name)
-        for frame, line in traceback.walk_tb(error.__traceback__)
-        if is_own(frame.f_code.co_filename)
-    ]
     return {
         "text": f"{type(error).__name__}: {error}",
-        "stack": places_of(reversed(calls)),
+        "stack": places_of(stack_of_traceback(error.__traceback__)),
     }
 
 
@@ -93,18 +83,3 @@ def places_of(stack: Iterable[Call]) -> list[dict[str, Any]]:
         {"file": os.path.abspath(file), "line": line, "name": name}
         for file, line, name in stack
     ]
-
-
-def counts_of(module: CodeType) -> dict[str, Any]:
-    lines = {line for file, line in ran.copy() if file == module.co_filename and line}
-    return {
-        "file": os.path.abspath(module.co_filename),
-        "ran": sorted(lines),
-        "missed": sorted(lines_of(module) - lines),
-    }
-
-
-def lines_of(code: CodeType) -> set[int]:
-    lines = {line for _, line in dis.findlinestarts(code) if line}
-    inner = [one for one in code.co_consts if isinstance(one, CodeType)]
-    return lines.union(*map(lines_of, inner))
