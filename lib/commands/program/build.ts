@@ -20,7 +20,7 @@ const LONG_BUILD_MS = 2000;
 /**
  * The purpose of a build. Only searches get the race detector or thread switches
  * at locks, because both cost time and memory. A build for "lines" reports the
- * source line that sends each message.
+ * source line that sends each message, and one for "counts" only has line counters.
  */
 export type Purpose =
   | "real-time"
@@ -28,21 +28,41 @@ export type Purpose =
   | "search"
   | "real-time-search"
   | "debugger"
-  | "lines";
+  | "lines"
+  | "counts";
 
 interface Targets {
   native: Target;
   /** The target for systems on which virtual time can't run native programs. */
   wasm?: Target;
+  /**
+   * Whether the program gets line counters. If the first run has them, its repeat
+   * needs no other build, which could switch threads at other places. A test in
+   * real time measures the program's speed, so it goes without.
+   */
+  countsLines?: true;
+  /** Whether the program repeats a run in virtual time, so that real time is no alternative. */
+  isForRepeat?: true;
 }
 
 const TARGETS: Readonly<Record<Purpose, Targets>> = {
   "real-time": { native: "plain" },
-  "virtual-time": { native: "plain", wasm: "wasm" },
-  "search": { native: "race", wasm: "wasm-with-switches" },
-  "real-time-search": { native: "race" },
+  "virtual-time": { native: "plain", wasm: "wasm", countsLines: true },
+  "search": { native: "race", wasm: "wasm-with-switches", countsLines: true },
+  "real-time-search": { native: "race", countsLines: true },
   "debugger": { native: "debug" },
-  "lines": { native: "observed", wasm: "wasm-observed" },
+  "lines": {
+    native: "observed",
+    wasm: "wasm-observed",
+    countsLines: true,
+    isForRepeat: true,
+  },
+  "counts": {
+    native: "plain",
+    wasm: "wasm",
+    countsLines: true,
+    isForRepeat: true,
+  },
 };
 
 /** Matches a compiler's first error. Go prints "# package" above it. */
@@ -89,7 +109,9 @@ export async function build(
   { isProbed = false }: BuildOptions = {},
 ): Promise<string> {
   const { compiler } = source;
-  const { native, wasm } = TARGETS[purpose];
+  const { native, wasm, isForRepeat } = TARGETS[purpose];
+  // `gyre leaks` repeats no run.
+  const countsLines = !isProbed && TARGETS[purpose].countsLines === true;
   const canUseWasm = wasm !== undefined && compiler.wasmCommand !== undefined;
   // WebAssembly is used only if virtual time can't run native programs here.
   const lack = canUseWasm ? await computer.lackOfNative() : undefined;
@@ -97,15 +119,20 @@ export async function build(
   async function buildFor(target: Target, reason = ""): Promise<string> {
     let command = "";
     const path = await keepProgram(async (output) => {
-      command = await compiler.build({ source, target, output, isProbed });
+      command = await compiler.build({
+        source,
+        target,
+        output,
+        isProbed,
+        countsLines,
+      });
     });
     note(`Built ${source.typed} with ${command}${reason}.`);
     return path;
   }
 
   function fallBackToNative(error: unknown): Promise<string> {
-    // The native build would run in real time, which the search for lines can't use.
-    if (!(error instanceof BuildFailure) || purpose === "lines") throw error;
+    if (!(error instanceof BuildFailure) || isForRepeat) throw error;
     const reason = FIRST_ERROR.exec(error.output)?.[0] ?? error.message;
     return buildFor(native, `, as it can't run as WebAssembly (${reason})`);
   }

@@ -164,7 +164,7 @@ export interface Source {
 
 /**
  * The kind of program to build. A compiler without a race detector builds "race" as "plain".
- * An observed program has whatever the runtime's observer needs, such as line counters.
+ * An observed program has whatever the runtime's observer needs inside it.
  */
 export type Target =
   | "plain"
@@ -195,6 +195,8 @@ export interface BuildOrder {
   output: string;
   /** Whether to add the runtime's probe. */
   isProbed: boolean;
+  /** Whether to add the counters that an observer's `reader` finds. A build may go without them. */
+  countsLines?: boolean;
 }
 
 /** Builds the programs of a language from their source. */
@@ -512,6 +514,8 @@ export interface Observer extends Pick<Probe, "install" | "wrap"> {
    * program's tables have an unknown format.
    */
   reader?(memory: Memory): MemoryReader | undefined;
+  /** Whether a program has the line counters that such a reader needs. */
+  hasCounters?(file: ProgramFile): boolean;
   /**
    * Turns the contents of a file into a report, if they aren't one already.
    *

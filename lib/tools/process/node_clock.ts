@@ -34,6 +34,8 @@ export class NodeClock {
   ns: number = UPTIME_NS;
   /** The wall clock minus the monotonic clock, in ns. */
   wallOffsetNs: bigint;
+  /** The time of the test at which the node's latest slice has started, in µs. */
+  sliceUs = 0;
   readonly #startMs: number;
   #rate = 1;
   /**
@@ -64,6 +66,7 @@ export class NodeClock {
 
   /** Moves the clock forward to a time of the test, plus a fraction of a µs. */
   advanceTo(us: number, extraNs: number): void {
+    this.sliceUs = us;
     this.ns = Math.max(this.ns, this.#nsAt(us) + extraNs);
   }
 

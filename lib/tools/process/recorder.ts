@@ -1,7 +1,7 @@
 /**
  * Records the stack behind each write to stdout of a compiled program, by
- * reading its memory. The report lets Gyre show the source line that sent each
- * message.
+ * reading its memory, and follows its line counters. The report lets Gyre show
+ * the source line that sent each message.
  */
 import { statSync, writeFileSync } from "node:fs";
 import { getOrInsert } from "../../util/get_or_insert.ts";
@@ -14,10 +14,12 @@ import {
   type Stack,
   type Writer,
 } from "../languages/shared/observer.ts";
+import { CountSampler } from "./count_sampler.ts";
 
 /** Collects the writes of one process. */
 export class Recorder {
   readonly #reader: MemoryReader;
+  readonly #sampler: CountSampler;
   readonly #facts: Pick<Report, "runtime" | "builtMs">;
   readonly #stacks: Stack[] = [];
   /** The index of each stack, by its addresses. */
@@ -27,6 +29,7 @@ export class Recorder {
 
   private constructor(reader: MemoryReader, runtime: string, program: string) {
     this.#reader = reader;
+    this.#sampler = new CountSampler(reader.counters());
     this.#facts = { runtime, builtMs: statSync(program).mtimeMs };
   }
 
@@ -72,15 +75,24 @@ export class Recorder {
     this.#writes.pop();
   }
 
-  /** Writes the report. Call it while the program's memory still exists. */
-  save(path: string): void {
+  /** Records that the program has run at a time of the test, in µs. */
+  sample(us: number): void {
+    this.#sampler.sample(us / 1000);
+  }
+
+  /**
+   * Takes a last sample, and writes the report. Call it while the program's
+   * memory still exists.
+   */
+  save(path: string, us: number): void {
     try {
+      this.sample(us);
       const report: Report = {
         ...this.#facts,
         stacks: this.#stacks,
         writes: this.#writes,
         files: this.#reader.files(),
-        counts: this.#reader.counts(),
+        counts: this.#sampler.counts(),
         unreleased: this.#reader.unreleased(),
       };
       writeFileSync(path, JSON.stringify(report));

@@ -1,7 +1,7 @@
 /**
  * Finds the lines of the user's code behind a failed run. It repeats the run
  * with an observer, which records stacks and counts lines. In virtual time,
- * that takes at most two runs and one build.
+ * that takes one run, and one more if a new build doesn't show the failure.
  */
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
 import type { FoundLines } from "../diagnosis/story/create_story.ts";
@@ -11,6 +11,7 @@ import type { TestOptions } from "../runner/options.ts";
 import { inFailedRun, NO_LINES } from "./in_failed_run.ts";
 import {
   lackOfObserver,
+  lacksCounters,
   listObservableRuntimes,
   needsBuild,
 } from "./observable.ts";
@@ -31,10 +32,13 @@ import { openSourceFiles } from "./source_files.ts";
 import { withUnusedCode } from "./unused_code.ts";
 
 /**
- * The way to repeat a run. Two ways use virtual time: with the same program, or
- * with a new build that contains an observer.
+ * The way to repeat a run. All but the first use virtual time: with the same
+ * program, or with a new build for "lines" or for "counts".
  */
-type Way = "real-time" | "same-program" | "new-build";
+type Way = "real-time" | "same-program" | Parameters<FailedRun["build"]>[1];
+
+/** The lacks after which another way would take too long. */
+const FINAL_LACKS: readonly Lack["kind"][] = ["interrupted", "slow"];
 
 /**
  * Repeats a failed run, and returns the lines that it shows. It never throws,
@@ -45,33 +49,18 @@ export async function findLines(
   failed: FailedRun,
   signal: AbortSignal,
 ): Promise<FoundLines> {
-  const { first, source } = failed;
-  // These keep what has been found if a later step fails.
   let found: FoundLines = { lines: NO_LINES };
   let isRealTime: true | undefined;
   let lack: Lack | undefined;
   try {
-    const way = await chooseWayToRepeat(failed);
+    const { way, fallback } = await chooseWayToRepeat(failed);
     if (way === "real-time") isRealTime = true;
-    const files = openSourceFiles();
-    const [rejection] = first.result.rejections;
-    const { isFlood, isSlow } = first.symptoms;
-    if (rejection?.sharedLine && !isFlood && !isSlow) {
-      // Threads rarely collide twice, so this repeat need not fail.
-      const run = await observeIn(way, failed, signal);
-      const sent = findSharedLinePrinter(rejection, run, files);
-      return { lines: { ...NO_LINES, sent, isRealTime } };
-    }
-    const run = await repeatIn(way, failed, signal);
-    found = inFailedRun(first, run, findPlaces(run, files));
-    if (wantsUnusedCode(failed)) {
-      // A compiled program only counts its lines after a build with counters.
-      const lacksCounters = source !== undefined && way === "same-program";
-      const counted = lacksCounters
-        ? await repeatIn("new-build", failed, signal)
-        : run;
-      found = withUnusedCode(failed, counted, files) ?? found;
-    }
+    found = await findLinesIn(way, failed, signal).catch((error) => {
+      const isFinal = FINAL_LACKS.includes(lackAfter(error).kind);
+      if (fallback === undefined || isFinal) throw error;
+      return findLinesIn(fallback, failed, signal);
+    });
+    lack = found.lines.lack;
   } catch (error) {
     lack = lackAfter(error);
   }
@@ -79,25 +68,61 @@ export async function findLines(
 }
 
 /**
+ * Returns the lines of one repeat.
+ *
+ * @throws The build has failed, or the repeat did not show the failure.
+ */
+async function findLinesIn(
+  way: Way,
+  failed: FailedRun,
+  signal: AbortSignal,
+): Promise<FoundLines> {
+  const { first } = failed;
+  const files = openSourceFiles();
+  const [rejection] = first.result.rejections;
+  const { isFlood, isSlow } = first.symptoms;
+  if (rejection?.sharedLine && !isFlood && !isSlow) {
+    // Threads rarely collide twice, so this repeat need not fail.
+    const run = await observeIn(way, failed, signal);
+    const sent = findSharedLinePrinter(rejection, run, files);
+    return { lines: { ...NO_LINES, sent } };
+  }
+  const run = await repeatIn(way, failed, signal);
+  const found = inFailedRun(first, run, findPlaces(run, files));
+  if (!wantsUnusedCode(failed)) return found;
+  try {
+    return withUnusedCode(failed, run, files) ?? found;
+  } catch (error) {
+    return { ...found, lines: { ...found.lines, lack: lackAfter(error) } };
+  }
+}
+
+/**
  * Decides whether a repeat can use the same program, or needs real time or a
- * new build.
+ * new build. The `fallback` is for a new build that doesn't show the failure.
  *
  * @throws {NoLines} No observer can follow the program on this machine.
  */
 async function chooseWayToRepeat(
   { first, options: { bin }, source }: FailedRun,
-): Promise<Way> {
+): Promise<{ way: Way; fallback?: Way | undefined }> {
   const { waitsForLock } = first.symptoms;
   const lack = await lackOfObserver(bin, source);
   if (lack) throw new NoLines(lack);
   // Only an observer that is built into the program can follow its locks.
   if (waitsForLock && !source) throw new NoLines({ kind: "source" });
   const hasVirtualTime = isWebAssembly(bin) || !await lackOfNative();
-  if (!source) return hasVirtualTime ? "same-program" : "real-time";
-  const needsNewBuild = waitsForLock ||
-    listObservableRuntimes(bin, source).some(needsBuild);
+  if (!source) return { way: hasVirtualTime ? "same-program" : "real-time" };
+  if (listObservableRuntimes(bin, source).some(needsBuild)) {
+    return { way: "lines" };
+  }
   // Without virtual time for the program, the new build is WebAssembly.
-  return hasVirtualTime && !needsNewBuild ? "same-program" : "new-build";
+  const fallback = hasVirtualTime ? "same-program" : undefined;
+  if (waitsForLock) return { way: "lines", fallback };
+  if (hasVirtualTime && !lacksCounters(bin, source)) {
+    return { way: "same-program" };
+  }
+  return { way: "counts", fallback };
 }
 
 async function repeatIn(
@@ -125,8 +150,8 @@ async function prepareOptions(
   { options, source, build }: FailedRun,
 ): Promise<TestOptions> {
   if (way === "real-time") return { ...options, pace: undefined };
-  const bin = source && way === "new-build" ? await build(source) : options.bin;
-  return { ...options, bin };
+  if (way === "same-program" || !source) return options;
+  return { ...options, bin: await build(source, way) };
 }
 
 /**

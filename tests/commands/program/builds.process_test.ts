@@ -86,6 +86,7 @@ posixTest(
       "real-time-search": ["race"],
       "debugger": ["debug"],
       "lines": ["observed", "wasm-observed"],
+      "counts": ["plain", "wasm"],
     };
     for (const [name, [native, wasm]] of Object.entries(targets)) {
       const purpose = name as Purpose;

@@ -13,7 +13,10 @@ const reader: MemoryReader = {
   unwind: (writer) => "args" in writer ? [...writer.args] : [],
   placesAt: (line) => [{ file: "main.go", line }],
   files: () => ["main.go"],
-  counts: () => [],
+  counters: () => [{
+    lines: [{ file: "main.go", line: 1 }],
+    read: () => BigUint64Array.of(2n),
+  }],
   unreleased: () => [],
 };
 
@@ -38,8 +41,8 @@ test("a recorder stores each stack once, and none for a line break that ends a w
   }
   recorder.undo();
   recorder.add({ args: [1] }, "x".repeat(100_000_000));
-  recorder.save(join(folder, "missing", "report"));
-  recorder.save(join(folder, "report"));
+  recorder.save(join(folder, "missing", "report"), 1500);
+  recorder.save(join(folder, "report"), 2500);
   assertEquals(JSON.parse(Deno.readTextFileSync(join(folder, "report"))), {
     runtime: "Go",
     builtMs: 1e6,
@@ -49,7 +52,10 @@ test("a recorder stores each stack once, and none for a line break that ends a w
     }]],
     writes: [[0, "a"], [1, "\n"], [2, "\n"], [0, "b\n"]],
     files: ["main.go"],
-    counts: [],
+    counts: [{
+      file: "main.go",
+      lines: [{ line: 1, count: 2, firstMs: 1.5, lastMs: 1.5 }],
+    }],
     unreleased: [],
   });
 });

@@ -24,6 +24,7 @@ async function built(project: Project, target: Target): Promise<string> {
     target,
     output: `${folder}/node`,
     isProbed: false,
+    countsLines: true,
   });
   return `${folder}/node`;
 }

@@ -4,6 +4,7 @@
  */
 import { assert, assertEquals } from "@std/assert";
 import type { SourceLines } from "../../../lib/tools/diagnosis/analysis/source_lines.ts";
+import type { LineCount } from "../../../lib/tools/languages/shared/observer.ts";
 import type { Project } from "../../support/source_project.ts";
 
 /** A short test in which a partition loses values. Only `--verbose` looks for code that never ran. */
@@ -21,6 +22,20 @@ export function marked(source: string, comment: string): number[] {
   );
   assert(lines.length > 0, `no line is marked with ${comment}`);
   return lines;
+}
+
+/** Checks the lines whose comments give their counts, such as "// = 10". "// = ?" demands no count. */
+export function assertTrueCounts(
+  source: string,
+  lines: readonly LineCount[],
+): void {
+  const counts = new Map(lines.map(({ line, count }) => [line, count]));
+  const wrong = source.split("\n").flatMap((text, i) => {
+    const [, expected] = /\/\/ = (\d+|\?)/.exec(text) ?? [];
+    const found = String(counts.get(i + 1) ?? "?");
+    return expected && expected !== found ? `${i + 1}: ${text}: ${found}` : [];
+  });
+  assertEquals(wrong, []);
 }
 
 export function linesOf(project: Project): SourceLines {

@@ -3,9 +3,9 @@
  * change: Gyre adds its code through an overlay.
  *
  * Some targets have extras: the race detector, or code at each lock. That code
- * either switches to another goroutine, or records which locks are held. An
- * observed target also counts how often each line runs. A probe is
- * code that reports a node's memory to `gyre leaks`.
+ * either switches to another goroutine, or records which locks are held. Any
+ * target may also get line counters, or a probe: code that reports a node's
+ * memory to `gyre leaks`.
  */
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { EMBEDDED } from "../../../util/embedded.ts";
@@ -18,11 +18,10 @@ import {
   InterruptedBuild,
   runTool,
 } from "../shared/toolchain.ts";
-import { filesWithCounters } from "./counters.ts";
 import { findInputs, type Inputs, MAIN } from "./inputs.ts";
 import { withOverlay } from "./overlay.ts";
 import { adviseOnRaces } from "./race_advice.ts";
-import { filesWithHeldLocks, filesWithSwitches } from "./switches.ts";
+import { rewrite } from "./rewriter.ts";
 import {
   libraryFiles,
   missingFunction,
@@ -34,8 +33,6 @@ const WASM_COMMAND = "GOOS=wasip1 GOARCH=wasm go build";
 /** No optimization or inlining, and the real paths of the source, whatever `GOFLAGS` says. */
 const DEBUG_FLAGS = ["-gcflags=all=-N -l", "-ldflags=", "-trimpath=false"];
 
-/** Matches a call that takes a mutex. */
-const LOCK = /\bR?Lock\(\)/;
 /** The settings that a build reads with `go env`. */
 const SETTINGS = [
   "GOHOSTOS",
@@ -56,11 +53,19 @@ const TARGETS_WITH_EXTRAS: readonly Target[] = [
   "wasm-observed",
 ];
 
+/** The rewriter's mode for each target that has code at locks. */
+const CODE_AT_LOCKS: Partial<Record<Target, "switch" | "record">> = {
+  "wasm-with-switches": "switch",
+  "observed": "record",
+  "wasm-observed": "record",
+};
+
 /** One try at building a program. */
 interface Attempt {
   inputs: Inputs;
   /** Whether to add the target's race detector, or its code at locks. */
   hasExtras: boolean;
+  hasCounters: boolean;
 }
 
 /** A build order, and the settings that all of its attempts share. */
@@ -130,16 +135,26 @@ function firstError({ output }: BuildFailure): string | undefined {
 /**
  * Builds a target with its extras, or else without them. So "race" falls back
  * to "plain", "wasm-with-switches" falls back to "wasm", and an observed target
- * then only counts lines.
+ * then only counts lines. Extras matter more than counters, which are dropped first.
  */
 async function buildTarget(order: BuildOrder): Promise<string> {
   const { target } = order;
   const job = await prepare(order);
-  const tryChoices = ({ hasExtras }: Pick<Attempt, "hasExtras">) =>
-    withFirstThatBuilds(
-      job.choices,
-      (inputs) => compile(job, { inputs, hasExtras }),
-    );
+  const tryChoices = async ({ hasExtras }: Pick<Attempt, "hasExtras">) => {
+    const tryWith = (hasCounters: boolean) =>
+      withFirstThatBuilds(
+        job.choices,
+        (inputs) => compile(job, { inputs, hasExtras, hasCounters }),
+      );
+    if (!order.countsLines) return await tryWith(false);
+    try {
+      await tryWith(true);
+    } catch (error) {
+      if (!(error instanceof BuildFailure)) throw error;
+      // This also gives errors in the user's code their true columns.
+      await tryWith(false);
+    }
+  };
   try {
     await tryChoices({ hasExtras: true });
     return commandText(target);
@@ -275,20 +290,18 @@ function buildFlags(
 /** Returns the new texts of the user's files, with line counters and code at locks. */
 async function changedFiles(
   { source, target, host, env, library }: Job,
-  { inputs, hasExtras }: Attempt,
+  { inputs, hasExtras, hasCounters }: Attempt,
 ): Promise<Map<string, string>> {
-  const counted = target.endsWith("observed")
-    ? await filesWithCounters(source, inputs, env)
+  const platforms = { host, target: env };
+  const counted = hasCounters
+    ? await rewrite("count", source, inputs, platforms)
     : new Map<string, string>();
-  const addsSwitches = target === "wasm-with-switches";
-  const recordsLocks = [...counted.values()].some((text) => LOCK.test(text));
-  const addsCodeAtLocks = hasExtras && (addsSwitches || recordsLocks);
-  if (!addsCodeAtLocks) return counted;
-  const rewrite = addsSwitches ? filesWithSwitches : filesWithHeldLocks;
+  const mode = CODE_AT_LOCKS[target];
+  if (!hasExtras || mode === undefined) return counted;
   // The rewriter gets the build's standard library, so that Go compiles it only once.
   const rewritten = await withOverlay<Map<string, string>>(
     new Map([...counted, ...library]),
-    (flags) => rewrite(source, [...flags, ...inputs], { host, target: env }),
+    (flags) => rewrite(mode, source, [...flags, ...inputs], platforms),
   );
   return new Map([...counted, ...rewritten]);
 }

@@ -6,7 +6,7 @@
 import { memoized } from "../../../util/memoized.ts";
 import type { Memory, MemoryReader, Writer } from "../shared/observer.ts";
 import type { Observer } from "../runtime.ts";
-import { readCounters } from "./counters.ts";
+import { findCounters, hasCounters } from "./counters.ts";
 import { readLineTable } from "./line_table.ts";
 import { readUnreleased } from "./unreleased.ts";
 
@@ -22,6 +22,7 @@ const ARGUMENTS = { buffers: 8, result: 24 };
 /** The observer for Go. */
 export const observer: Observer = {
   reader,
+  hasCounters,
   findsLocks: true,
   functionStart: /\bfunc\b/,
 };
@@ -40,7 +41,7 @@ function reader(memory: Memory): MemoryReader | undefined {
         .filter(({ isOwn }) => isOwn)
         .map(({ file, line, name }) => ({ file, line, name })),
     files: () => table.ownFiles(),
-    counts: () => readCounters(memory),
+    counters: () => findCounters(memory),
     unreleased: () => readUnreleased(memory),
   };
 }

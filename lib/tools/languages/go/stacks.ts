@@ -16,7 +16,7 @@ import { lockAround } from "./held_lock.ts";
 
 /** Matches the package at the start of a symbol of Maelstrom's Go library. */
 export const MAELSTROM = /^\S*\/maelstrom\/demo\/go\./;
-/** The file name of the code that Gyre adds for switches at locks. */
+/** The file name of the code that Gyre adds for counters, and at locks. */
 export const ADDED_FILE = "gyre_switches.go";
 /** The file name of the probe that Gyre adds. */
 const PROBE_FILE = "gyre_probe.go";

@@ -117,6 +117,14 @@ export type Writer = { instruction: number; stack: number } | {
   args: readonly number[];
 };
 
+/** A block of line counters in a program's memory. */
+export interface Counters {
+  /** The line of each counter. */
+  lines: readonly { file: string; line: number }[];
+  /** Returns a copy of their values, or `undefined` if the memory is gone. */
+  read(): BigUint64Array | undefined;
+}
+
 /** An observer that reads the memory of a stopped program from outside. */
 export interface MemoryReader {
   /** Returns the addresses of a thread's calls, innermost first. */
@@ -128,8 +136,8 @@ export interface MemoryReader {
   placesAt(address: number): Stack;
   /** Returns the user's source files. */
   files(): string[];
-  /** Returns the line counts, or `undefined` if the program has no counters. */
-  counts(): LineCounts[] | undefined;
+  /** Returns the program's line counters, if it has any. */
+  counters(): Counters[];
   /** Returns the calls that left a lock held for which a thread waits. */
   unreleased(): Place[];
 }

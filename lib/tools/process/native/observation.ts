@@ -7,6 +7,7 @@ import { Buffer } from "node:buffer";
 import { join } from "node:path";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import type { Memory } from "../../languages/shared/observer.ts";
+import type { NodeClock } from "../node_clock.ts";
 import { Recorder } from "../recorder.ts";
 import { awaitRoom } from "./calls/transfers.ts";
 import { executableOf } from "./executable.ts";
@@ -25,15 +26,17 @@ import { REGISTERS, SYSCALL } from "./x86_64.ts";
 /** Records the writes of all processes of one node. */
 export class Observation {
   readonly #folder: string;
+  readonly #clock: NodeClock;
   /**
-   * The recorder of each process that has written to stdout, by its pid. It is
+   * The recorder of each process that is recorded, by its pid. It is
    * `undefined` if the program's stacks can't be read.
    */
   readonly #recorders = new Map<number, Recorder | undefined>();
   #hasEnded = false;
 
   /** @param folder The folder for the reports. */
-  constructor(folder: string) {
+  constructor(folder: string, clock: NodeClock) {
+    this.#clock = clock;
     this.#folder = folder;
   }
 
@@ -64,8 +67,7 @@ export class Observation {
 
   /** Records the call `write(fd, address, length)` at which a thread stands. */
   #recordWrite(thread: Thread): void {
-    const { pid } = thread.process;
-    const recorder = getOrInsert(this.#recorders, pid, () => openRecorder(pid));
+    const recorder = this.#recorderOf(thread.process.pid);
     if (recorder === undefined) return;
     const writer = {
       instruction: thread.get(REGISTERS.instruction),
@@ -76,6 +78,26 @@ export class Observation {
     recorder.add(writer, bytesAt(thread, address, length).toString());
   }
 
+  /**
+   * Starts to record a process that has not written yet, so that its early lines
+   * get their times. The process must have been loaded.
+   */
+  include(pid: number): void {
+    this.#recorderOf(pid);
+  }
+
+  /** Reads the line counters, at the end of a slice. */
+  sample(): void {
+    for (const recorder of this.#recorders.values()) {
+      recorder?.sample(this.#clock.sliceUs);
+    }
+  }
+
+  #recorderOf(pid: number): Recorder | undefined {
+    if (this.#hasEnded) return undefined;
+    return getOrInsert(this.#recorders, pid, () => openRecorder(pid));
+  }
+
   /** Saves the remaining reports. Nothing is saved after the first call. */
   end(): void {
     for (const pid of this.#recorders.keys()) this.#save(pid);
@@ -84,7 +106,8 @@ export class Observation {
 
   #save(pid: number): void {
     if (this.#hasEnded) return;
-    this.#recorders.get(pid)?.save(join(this.#folder, `${pid}.json`));
+    const path = join(this.#folder, `${pid}.json`);
+    this.#recorders.get(pid)?.save(path, this.#clock.sliceUs);
     this.#recorders.delete(pid);
   }
 }

@@ -93,7 +93,9 @@ export class TracedProgram implements Guest {
     this.#node = node;
     this.#host = host;
     this.#settings = settings;
-    if (settings.reports) this.#observation = new Observation(settings.reports);
+    if (settings.reports) {
+      this.#observation = new Observation(settings.reports, host.clock);
+    }
     this.#scheduler = new Scheduler(node, pace, host.experiment);
     this.#vdso = new Vdso(host.clock);
     this.#freeStart = new FreeStart(this.#vdso);
@@ -128,6 +130,8 @@ export class TracedProgram implements Guest {
       // Nodes share their output pipes, so this node's bytes must not stay there.
       this.#streams.moveBytes();
       throw error;
+    } finally {
+      this.#observation?.sample();
     }
   }
 
@@ -159,6 +163,7 @@ export class TracedProgram implements Guest {
         callsLeft--; // a thread may be able to go on now
       } else {
         this.#freeStart.end();
+        this.#observation?.include(this.#root.pid);
         noteTakenSignals(this.#node.tasks);
         return this.#scheduler.dueNs;
       }

@@ -88,6 +88,8 @@ export const Value = {
   holdNs: 13,
   /** 1 if the program was ended because it kept yielding. */
   keptYielding: 14,
+  /** The time of the test at which the program's slice has started. */
+  sliceUs: 15,
 } as const;
 export type Value = typeof Value[keyof typeof Value];
 

@@ -1,4 +1,4 @@
-/** Records the writes of a WebAssembly program, on its own thread. */
+/** Records the writes and the line counts of a WebAssembly program, on its own thread. */
 import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +6,8 @@ import { programFile, runtimeOf } from "../../languages/runtimes.ts";
 import type { Memory } from "../../languages/shared/observer.ts";
 import { Recorder } from "../recorder.ts";
 import { callNamed, type Calls } from "./calls.ts";
-import type { Launch } from "./channel.ts";
+import { type Launch, Value } from "./channel.ts";
+import type { Scheduler } from "./scheduler.ts";
 import type { WASI } from "./shim.ts";
 
 const STDOUT = 1;
@@ -21,15 +22,18 @@ export function observe(
   { path, reports }: NonNullable<Launch["observed"]>,
   calls: Calls,
   system: WASI,
+  scheduler: Scheduler,
 ): () => void {
   const runtime = runtimeOf(programFile(path, () => readFileSync(path)));
   const write = callNamed(calls, "fd_write");
-  // The program has no memory yet, so this waits for the first write.
+  // The program has no memory yet, so this waits for the first write or pause.
   let started: { memory: Memory; recorder: Recorder | undefined } | undefined;
   const start = () => {
     const memory = memoryOf(system);
     return { memory, recorder: Recorder.of(runtime, path, memory) };
   };
+  const sliceUs = () => scheduler.channel.get(Value.sliceUs);
+  scheduler.onPause = () => (started ??= start()).recorder?.sample(sliceUs());
   calls["fd_write"] = (...args: [number, number, number, number]) => {
     const [fd, buffersAddress, count] = args;
     if (fd !== STDOUT) return write(...args);
@@ -43,7 +47,10 @@ export function observe(
     }
     return write(...args);
   };
-  return () => started?.recorder?.save(join(reports, "module.json"));
+  return () => {
+    scheduler.onPause = undefined;
+    started?.recorder?.save(join(reports, "module.json"), sliceUs());
+  };
 }
 
 function memoryOf(system: WASI): Memory {

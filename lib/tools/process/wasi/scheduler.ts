@@ -15,6 +15,8 @@ export class Killed extends Error {}
  */
 export class Scheduler {
   readonly channel: Channel;
+  /** Called before the program blocks. */
+  onPause: (() => void) | undefined;
 
   constructor(channel: Channel) {
     this.channel = channel;
@@ -94,6 +96,7 @@ export class Scheduler {
     const { channel } = this;
     // A program with exception handlers can catch `Killed`, and call again.
     if (!channel.is(Value.killed)) {
+      this.onPause?.();
       channel.pass(reason);
       channel.waitWhile(reason);
     }

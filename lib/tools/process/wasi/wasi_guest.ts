@@ -84,6 +84,7 @@ export class WasiGuest implements Guest {
     const { channel } = this.#thread;
     channel.set(Value.calls, calls);
     channel.set(Value.nowNs, clock.ns);
+    channel.set(Value.sliceUs, clock.sliceUs);
     channel.wallOffsetNs = clock.wallOffsetNs;
     let turn = this.#resume();
     while (this.#waitsForPipe(turn)) turn = this.#resume();

@@ -50,7 +50,7 @@ async function loadObserver(
   observed: NonNullable<Launch["observed"]>,
 ): Promise<Observe> {
   const { observe } = await import("./observation.ts");
-  return (calls, system) => observe(observed, calls, system);
+  return (calls, system) => observe(observed, calls, system, scheduler);
 }
 
 function reportUnsupported(error: Unsupported): void {

@@ -5,7 +5,6 @@ import {
   assertRejects,
   assertStringIncludes,
 } from "@std/assert";
-import { match } from "node:assert/strict";
 import { basename, join } from "node:path";
 import process from "node:process";
 import { compiler } from "../../../../lib/tools/languages/go/build.ts";
@@ -50,8 +49,7 @@ interface Options {
   /** A build fails if its command or one of its overlay's texts matches. */
   failsWith?: RegExp;
   settings?: Record<string, string>;
-  /** The text of main.go after `go tool cover`. */
-  counted?: string;
+  countsLines?: boolean;
   program?: string;
 }
 
@@ -60,10 +58,10 @@ async function build(target: Target, options: Options = {}) {
   const {
     isProbed = false,
     failsWith,
-    counted = "\uFEFFcounted",
+    countsLines = false,
     program = "",
   } = options;
-  const folder = folderWith({ "main.go": GO, "made.go": "//line a.y:1" });
+  const folder = folderWith({ "main.go": GO });
   const settings = {
     GOHOSTOS: "os",
     GOHOSTARCH: "arch",
@@ -78,13 +76,9 @@ async function build(target: Target, options: Options = {}) {
     const line = command.join(" ");
     if (line.startsWith("go env")) return JSON.stringify(settings);
     if (line.startsWith("go list -m")) return "/listed/go.mod\n";
-    if (line.includes("-deps")) {
-      return `fmt\t/go/src/fmt\tprint.go\nm\t${folder}\tmade.go\nm\t${folder}\tmain.go\n`;
-    }
     if (line.startsWith("go list")) return "main.go\n";
-    if (line.startsWith("go tool cover")) return counted;
     if (command[0]!.endsWith("rewriter.exe")) {
-      return JSON.stringify({ "/rewritten.go": command[1] });
+      return JSON.stringify({ [`/${command[1]}.go`]: command[1] });
     }
     if (command[1] !== "build") return;
     const index = command.find((word) => word.endsWith("overlay.json"));
@@ -107,6 +101,7 @@ async function build(target: Target, options: Options = {}) {
     target,
     output,
     isProbed,
+    countsLines,
   });
   const { line, env } = tools.calls.at(-1)!;
   const command = line.replace(/ -overlay \S+/, "").replace(
@@ -200,21 +195,21 @@ posixTest(
 );
 
 posixTest(
-  "Go: only the user's own files get counters, and locks are recorded only if there are some",
+  "Go: counters and code at locks are each left out if they don't build",
   async () => {
-    const { overlay } = await build("observed");
-    assertEquals(Object.keys(overlay), ["main.go"]);
-    match(overlay["main.go"]!, /^counted\nvar _gyreCounters0Record /);
-    const counted = "mu.Lock()";
+    const added = async (target: Target, options: Options) =>
+      Object.values((await build(target, options)).overlay).join();
+    const countsLines = true;
+    assertEquals([
+      await added("plain", { countsLines }),
+      await added("observed", {}),
+      await added("observed", { countsLines }),
+      await added("observed", { countsLines, failsWith: /^record$/m }),
+      await added("observed", { countsLines, failsWith: /^count$/m }),
+    ], ["count", "record", "count,record", "count", "record"]);
     assertEquals(
-      (await build("observed", { counted })).overlay["rewritten.go"],
-      "record",
-    );
-    assertEquals(
-      Object.keys(
-        (await build("observed", { counted, failsWith: /^record$/m })).overlay,
-      ),
-      ["main.go"],
+      (await build("race", { countsLines, failsWith: /^count$/m })).text,
+      "go build -race",
     );
   },
 );
@@ -227,7 +222,7 @@ posixTest(
       text,
       "GOOS=wasip1 GOARCH=wasm go build and switches at locks",
     );
-    assertEquals([env["GOOS"], env["GOARCH"], overlay["rewritten.go"]], [
+    assertEquals([env["GOOS"], env["GOARCH"], overlay["switch.go"]], [
       "wasip1",
       "wasm",
       "switch",

@@ -1,17 +1,14 @@
 /** Stacks and line counts from the memory of a made-up Go program. */
 import { assertEquals, assertThrows } from "@std/assert";
 import { Buffer } from "node:buffer";
-import { join } from "node:path";
-import { readCounters } from "../../../../lib/tools/languages/go/counters.ts";
+import { findCounters } from "../../../../lib/tools/languages/go/counters.ts";
 import { readLineTable } from "../../../../lib/tools/languages/go/line_table.ts";
 import { observer } from "../../../../lib/tools/languages/go/observer.ts";
 import {
-  folderWith,
   ints,
   layOut,
   longs,
   memoryOf,
-  posixTest,
 } from "../../../support/languages/fakes.ts";
 
 const START = 0x10000;
@@ -159,38 +156,21 @@ Deno.test("Go: a stack is unwound up to goexit, from registers or from the argum
   assertEquals(endless.unwind({ instruction: TEXT + 1, stack }).length, 100);
 });
 
-posixTest(
-  "Go: a missed block includes its first line only if it starts that line",
-  () => {
-    const file = join(
-      folderWith({ "a.go": "f() {\n\tif x {\n\t\ty\n\t}\n\tz\n" }),
-      "a.go",
-    );
-    const mark = "\xffGyre's counters";
-    const image = layOut(1024, {
-      0: mark,
-      100: mark,
-      116: longs(
-        START + 500,
-        Buffer.byteLength(file),
-        START + 200,
-        3,
-        3,
-        START + 300,
-        9,
-      ),
-      200: ints(1, 0, 0),
-      300: ints(1, 2, 5, 2, 4, 3, 5, 5, 2),
-      500: Buffer.from(file),
-    });
-    assertEquals(readCounters(memoryOf(image, START)), [{
-      file,
-      ran: [1, 2],
-      missed: [3, 4, 5],
-    }]);
-    assertEquals(
-      readCounters(memoryOf(image.subarray(0, 100), START)),
-      undefined,
-    );
-  },
-);
+Deno.test("Go: a record of counters has their lines, and is unreadable once its mark is gone", () => {
+  const json = '[{"file":"/a.go","lines":[3,4]},{"file":"/b.go","lines":[9]}]';
+  const image = layOut(1024, {
+    96: "\xffGyre's counters",
+    112: longs(START + 500, json.length, 7, 0, 2 ** 40),
+    500: json,
+  });
+  const [counters, ...others] = findCounters(memoryOf(image, START));
+  assertEquals(others, []);
+  assertEquals(counters!.lines, [
+    { file: "/a.go", line: 3 },
+    { file: "/a.go", line: 4 },
+    { file: "/b.go", line: 9 },
+  ]);
+  assertEquals(counters!.read(), BigUint64Array.of(7n, 0n, 2n ** 40n));
+  image.fill(0);
+  assertEquals(counters!.read(), undefined);
+});

@@ -5,7 +5,7 @@ import { relative } from "node:path";
 import { compiler } from "../../../../lib/tools/languages/go/build.ts";
 import { withOverlay } from "../../../../lib/tools/languages/go/overlay.ts";
 import { frameOf } from "../../../../lib/tools/languages/go/stacks.ts";
-import { filesWithSwitches } from "../../../../lib/tools/languages/go/switches.ts";
+import { rewrite } from "../../../../lib/tools/languages/go/rewriter.ts";
 import { runTool } from "../../../../lib/tools/languages/shared/toolchain.ts";
 import { folderOf } from "../../../fixtures/bugs/bugs.ts";
 import { bugsFile, Project } from "../../../support/source_project.ts";
@@ -38,7 +38,7 @@ replace old => ./old\nreplace ${library} => ./library`,
   const { folder } = project;
   const source = { compiler, typed: ".", folder, file: undefined };
   const target = { GOOS: "wasip1", GOARCH: "wasm" };
-  const files = await filesWithSwitches(source, ["."], { host: {}, target });
+  const files = await rewrite("switch", source, ["."], { host: {}, target });
   assertEquals(
     [...files.keys()].map((path) => relative(folder, path)).sort(),
     ["lib/lib.go", "main.go", "old/old.go"],

@@ -127,6 +127,7 @@ function observe(
   const calls: unknown[] = [];
   const recorder = {
     add: (...args: unknown[]) => calls.push(args),
+    sample: () => calls.push("sample"),
     undo: () => calls.push("undo"),
     save: (path: string) => calls.push(path),
   };
@@ -165,13 +166,21 @@ test("observation: writes to stdout are recorded, and take time only if they wou
     yield* task.call("read", [1]);
   }
   assertEquals(observe(script), {
-    calls: [OPENED, WRITTEN, WRITTEN, REPORT],
+    calls: [OPENED, WRITTEN, WRITTEN, "sample", REPORT],
     stops: 2,
   });
   assertEquals(observe(script, true).stops, 4);
   const stopsAt = (size: number) =>
     observe((task) => task.call("write", [1, A, size], 0)).stops;
   assertEquals([stopsAt(4096), stopsAt(4097)], [0, 1]);
+});
+
+test("observation: a program's counters are read once it waits, even before its first write", () => {
+  assertEquals(observe((task) => task.call("read", [1])).calls, [
+    OPENED,
+    "sample",
+    REPORT,
+  ]);
 });
 
 test("observation: a blocked write counts once, a new program starts anew, and an exit writes the report", () => {

@@ -86,12 +86,14 @@ function run(
     pace: undefined,
     ...launch,
   };
+  const scheduler = new Scheduler(channel);
   const exitCode = runProgram(
     settings,
-    new Scheduler(channel),
+    scheduler,
     new Disk({ copiesHost: false }),
     (calls, system) => {
-      const save = launch.observed && observe(launch.observed, calls, system);
+      const save = launch.observed &&
+        observe(launch.observed, calls, system, scheduler);
       return () => {
         memory = Buffer.from(system.inst.exports.memory.buffer);
         save?.();
@@ -300,6 +302,22 @@ test("wasi calls: an observer gets each buffer of a write to stdout", () => {
     join("reports", "module.json"),
   ]);
   assertEquals([channel.stdout.length, channel.stderr.length], [3, 1]);
+});
+
+test("wasi calls: an observer reads the counters at each pause, and at the end", () => {
+  const calls: unknown[] = [];
+  const recorder = {
+    sample: (us: number) => calls.push(us),
+    save: (_path: string, us: number) => calls.push(`saved at ${us}`),
+  };
+  using _ = replaced(Recorder, { of: () => recorder as unknown as Recorder });
+  const path = join(folderWith({ module: "" }), "module");
+  const observed = { path, reports: "reports" };
+  run([print(STDERR, "x")], { observed }, (channel) => {
+    channel.set(Value.calls, 0);
+    channel.set(Value.sliceUs, 7);
+  });
+  assertEquals(calls, [7, "saved at 7"]);
 });
 
 test("wasi disk: a file grows with zeros, and reuses its room", () => {

@@ -1,10 +1,10 @@
-// The rewriter inserts code at the locks of a program, and prints the changed files as JSON.
-// It inserts no line breaks, so the user's lines keep their numbers.
+// The rewriter inserts code into a program, and prints the changed files as JSON. It inserts no line
+// breaks, so the user's lines keep their numbers.
 //
-// Its first argument is "switch" for a call of _gyreHold before each lock, or "record" to record
-// the locks that calls leave held. The others name the program, as for go build, and may start with
-// an overlay. The variable GYRE_CODE has the code that the insertions call, and GYRE_LIBRARY matches
-// the symbols of a library that stays as it is.
+// Its first argument is "count" for line counters, "switch" for a call of _gyreHold before each
+// lock, or "record" to record the locks that calls leave held. The others name the program, as for
+// go build, and may start with an overlay. The variable GYRE_CODE has the code that the insertions
+// call, and GYRE_LIBRARY matches the symbols of a library that stays as it is.
 //
 // It is compiled for the language version of the user's module, so it has no generics.
 package main
@@ -69,19 +69,61 @@ func read(path string) []byte {
 
 func main() {
 	log.SetFlags(0)
-	insertions, imports := holdInsertions, holdImports
-	if os.Args[1] == "record" {
-		insertions, imports = heldInsertions, heldImports
+	mode, program := os.Args[1], os.Args[2:]
+	if program[0] == "-overlay" {
+		check(json.Unmarshal(read(program[1]), &overlay))
 	}
-	if os.Args[2] == "-overlay" {
-		check(json.Unmarshal(read(os.Args[3]), &overlay))
+	changed := map[string]string{}
+	switch mode {
+	case "count":
+		for _, p := range listPackages(program) {
+			addCounters(p.ownFiles(), changed)
+		}
+	case "switch":
+		addCodeAtLocks(program, holdInsertions, holdImports, changed)
+	case "record":
+		addCodeAtLocks(program, heldInsertions, heldImports, changed)
 	}
-	args := []string{"list", "-buildvcs=false", "-deps", "-export", "-json"}
-	list := exec.Command("go", append(args, os.Args[2:]...)...)
+	check(json.NewEncoder(os.Stdout).Encode(changed))
+}
+
+// listPackages returns the packages of a program, each after its imports.
+func listPackages(args []string) (packages []listedPackage) {
+	const fields = "-json=ImportPath,Dir,Export,Standard,GoFiles,Module"
+	list := exec.Command("go", append([]string{"list", "-buildvcs=false", "-deps", fields}, args...)...)
 	list.Stderr = os.Stderr
 	listed, err := list.Output()
 	check(err)
-	exports, changed := map[string]string{}, map[string]string{}
+	for decoder := json.NewDecoder(bytes.NewReader(listed)); decoder.More(); {
+		var p listedPackage
+		check(decoder.Decode(&p))
+		packages = append(packages, p)
+	}
+	return packages
+}
+
+// ownFiles parses the files of a package, if it is the user's code.
+func (p listedPackage) ownFiles() (files []*ast.File) {
+	if !p.isOwn() {
+		return nil
+	}
+	for _, name := range p.GoFiles {
+		path := filepath.Join(p.Dir, name)
+		file, err := parser.ParseFile(set, path, read(path), 0)
+		check(err)
+		files = append(files, file)
+	}
+	return files
+}
+
+// addCodeAtLocks puts the new texts of the files that have locks into changed.
+func addCodeAtLocks(
+	program []string,
+	insertions func(*ast.File, *types.Info) map[token.Pos]string,
+	imports string,
+	changed map[string]string,
+) {
+	exports := map[string]string{}
 	open := func(path string) (io.ReadCloser, error) { return os.Open(exports[path]) }
 	config := types.Config{
 		Importer: importer.ForCompiler(set, "gc", open),
@@ -94,20 +136,9 @@ func main() {
 		Selections: map[*ast.SelectorExpr]*types.Selection{},
 	}
 	var own [][]*ast.File
-	for packages := json.NewDecoder(bytes.NewReader(listed)); packages.More(); {
-		var p listedPackage
-		check(packages.Decode(&p))
+	for _, p := range listPackages(append([]string{"-export"}, program...)) {
 		exports[p.ImportPath] = p.Export
-		if !p.isOwn() {
-			continue
-		}
-		var files []*ast.File
-		for _, name := range p.GoFiles {
-			path := filepath.Join(p.Dir, name)
-			file, err := parser.ParseFile(set, path, read(path), 0)
-			check(err)
-			files = append(files, file)
-		}
+		files := p.ownFiles()
 		config.Check(p.ImportPath, set, files, info) // the compiler has accepted it
 		for _, file := range files {
 			findHandovers(file, info)
@@ -127,7 +158,6 @@ func main() {
 			changed[place.Name()], end = textWith(added, place)+end, ""
 		}
 	}
-	check(json.NewEncoder(os.Stdout).Encode(changed))
 }
 
 // textWith returns the text of a file with its insertions.

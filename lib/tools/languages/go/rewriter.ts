@@ -1,7 +1,6 @@
 /**
- * Rewrites the user's Go files to add code at each lock. The code either lets
- * another goroutine run first, or records the locks that a call leaves held.
- * The rewriter is a Go program in `embedded/rewriter/`.
+ * Rewrites the user's Go files to add line counters, or code at each lock. The
+ * rewriter is a Go program in `embedded/rewriter/`.
  */
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
@@ -17,46 +16,33 @@ import { MAELSTROM } from "./stacks.ts";
 type Platforms = Record<"host" | "target", Record<string, string>>;
 
 /**
- * The Go file that each mode adds code from: "switch" may delay a goroutine,
- * and "record" records the locks that stay held.
+ * The rewriter's modes, each with the Go file from which it adds code.
+ *
+ * - "count" gives each line a counter.
+ * - "switch" adds a chance to switch goroutines before each lock. In WebAssembly,
+ *   nothing else preempts them. The chance comes before the whole statement, so
+ *   a race within `n.Store(n.Load() + 1)` is missed.
+ * - "record" records the locks that calls leave held.
  */
 const TEMPLATES = {
+  count: EMBEDDED["go/count/count.go"],
   switch: EMBEDDED["go/hold/hold.go"],
   record: EMBEDDED["go/held/held.go"],
 };
 const REWRITER = [
   EMBEDDED["go/rewriter/main.go"],
+  EMBEDDED["go/rewriter/count.go"],
   EMBEDDED["go/rewriter/held.go"],
 ];
 
 /**
- * Adds a chance to switch goroutines before each lock. In WebAssembly, nothing
- * else preempts them. The chance comes before the whole statement, so a race
- * within `n.Store(n.Load() + 1)` is missed. Downloaded modules get no switches.
- */
-export function filesWithSwitches(
-  source: Source,
-  inputs: readonly string[],
-  env: Platforms,
-): Promise<Map<string, string>> {
-  return rewrite("switch", source, inputs, env);
-}
-/** Records the locks that calls leave held. */
-export function filesWithHeldLocks(
-  source: Source,
-  inputs: readonly string[],
-  env: Platforms,
-): Promise<Map<string, string>> {
-  return rewrite("record", source, inputs, env);
-}
-
-/**
- * Returns the new texts of the files that have locks, by their paths.
+ * Returns the new texts of the user's files, by their paths. All lines keep
+ * their numbers. Downloaded modules stay as they are.
  *
  * @param inputs The arguments of `go build` that name the program.
  * @throws {BuildFailure}
  */
-async function rewrite(
+export async function rewrite(
   mode: keyof typeof TEMPLATES,
   source: Source,
   inputs: readonly string[],
