@@ -69,6 +69,11 @@ export interface Label {
     | "stale-read"
     | "breaks-raft"
     | "kept-sending"
+    | "refused-call"
+    | "arrived-again"
+    | "stored-in-vain"
+    | "lock"
+    | "sent-late"
     | "exceeds-sum";
   text: string;
 }

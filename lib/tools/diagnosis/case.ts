@@ -16,6 +16,7 @@ import { tableOf } from "../runner/trace.ts";
 import { findExit } from "./analysis/node_error.ts";
 import { listProblems } from "./analysis/problems.ts";
 import { selectFailed } from "./contradiction.ts";
+import { findRefusals, type Refusals } from "./refusals.ts";
 import { isReplicated } from "./replication.ts";
 import { findOwners, type Owners } from "./owners.ts";
 import { findProgramCauses } from "./program_causes.ts";
@@ -42,6 +43,8 @@ export interface Case extends Subject {
   trail: Trail;
   /** The messages that took the contradicted write to other nodes. They replace the trail. */
   copies: readonly Mark[];
+  /** The calls that a service has nearly always refused, unless the run is valid or a node has crashed. */
+  refusals?: Refusals | undefined;
   /** The operation for which a node made each call, where that is certain. */
   owners: Owners;
 }
@@ -67,7 +70,10 @@ export function buildCase(result: TestResult): Case {
     !isReplicated({ result, copies });
   const owners = findOwners(subject.table);
   const trail = needsTrail ? followTrail(run, owners) : NO_TRAIL;
-  return { ...run, result, causes, main, trail, copies, owners };
+  const refusals = hasFailed && !findExit(result)
+    ? findRefusals(run)
+    : undefined;
+  return { ...run, result, causes, main, trail, copies, refusals, owners };
 }
 
 /** Returns the problem with which the verdict starts. Its `check` is empty unless a checker has found it. */

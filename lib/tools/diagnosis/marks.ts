@@ -36,11 +36,14 @@ import type {
 } from "../../testing/causes/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
+import { labelBacklog } from "./backlog.ts";
 import { type CopyLookup, createCopyLookup } from "./lost_copies.ts";
 import { messageAt } from "./message_at.ts";
 import { listOwnedCalls } from "./owners.ts";
+import { refusalMarks } from "./refusals.ts";
 import { followsPeerInput, isReplicatedConflict } from "./replication.ts";
 import { type BlamedCase, chooseMessages } from "./selection.ts";
+import { findServedRequests } from "./served_requests.ts";
 import { classifyCall } from "./trail/calls.ts";
 import { waitingMarks } from "./waiting_marks.ts";
 
@@ -62,8 +65,16 @@ export function markFailure(run: BlamedCase): Mark[] {
   const leads = markLeads(run, evidence);
   const copiesOf = createCopyLookup(table);
   const chosen = chooseMessages(run, { leads, evidence }, copiesOf);
+  for (const m of findServedRequests(chosen, run)) chosen.add(m);
   const context = [...chosen].flatMap((m) => mark(table.at(m), "context"));
-  const marks = [...trail.marks, ...leads, ...evidence, ...copies, ...context]
+  const marks = [
+    ...trail.marks,
+    ...refusalMarks(run.refusals),
+    ...leads,
+    ...evidence,
+    ...copies,
+    ...context,
+  ]
     .filter(({ m }) => chosen.has(m));
   const marksByMessage = groupBy(marks, ({ m }) => m);
   return [...marksByMessage.values()].map((group) =>
@@ -130,8 +141,10 @@ function collectLabels(
   const givenLabels = marks.flatMap((given) => given.labels);
   const labels = [...labelDefect(message, run), ...withoutRepeats(givenLabels)];
   if (isLost(message)) labels.push(LOST);
+  if (marks[0].role === "call") labels.push(...labelBacklog(message, run));
   const isCall = CALL_ROLES.includes(marks[0].role);
-  if (isCall && mayServeOtherRequest(message, run)) {
+  const namesOwner = givenLabels.some(({ kind }) => kind === "lock");
+  if (isCall && !namesOwner && mayServeOtherRequest(message, run)) {
     labels.push(MAY_SERVE_OTHER);
   }
   return labels.length > 0 ? labels : labelOperation(message, run);

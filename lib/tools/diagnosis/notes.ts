@@ -9,7 +9,6 @@ import type { AnyCause } from "../../testing/causes/detectors/cause.ts";
 import {
   formatPreciseSeconds,
   formatSeconds,
-  formatType,
   joinPhrases,
 } from "../../testing/causes/phrases.ts";
 import { canonical } from "../../util/canonical.ts";
@@ -33,12 +32,12 @@ import {
 import { findBrokenRuleInTest } from "./broken_raft_rule.ts";
 import type { Case } from "./case.ts";
 import { nodeNotes } from "./node_facts.ts";
+import { refusalNotes } from "./refusals.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
-import type { Losses } from "./trail/losses.ts";
-import type { Trail } from "./trail/trail.ts";
 import { fixNotes, fixText } from "./words/fix_words.ts";
 import { createNotes, type Note } from "./words/note.ts";
 import { NEEDLESS_WAIT } from "./words/remarks.ts";
+import { trailNotes } from "./words/trail_notes.ts";
 
 /** The kinds of fixes that concern a node's error, and not its effects. */
 const FIXES_OF_ERRORS: readonly Note["kind"][] = [
@@ -58,7 +57,8 @@ export function failureNotes(run: Case, options: TestOptions): Note[] {
   const { result, causes } = run;
   const notes = [
     ...mistakeNotes(result),
-    ...lossNotes(run.trail),
+    ...refusalNotes(run.refusals),
+    ...trailNotes(run.trail),
     ...putHintsLast(causes).flatMap((cause) => causeNotes(cause, result)),
     ...nodeNotes(run),
     ...beyondMaelstromNotes(run),
@@ -145,23 +145,6 @@ export function mistakeNotes({ mistakes = [] }: TestResult): Note[] {
     kind: "library-warning",
     text: `${node} logged a warning: ${shortened(text)}`,
   }));
-}
-
-/** States that messages to the node were lost, and not replaced before its reply. */
-function lossNotes({ losses }: Trail): Note[] {
-  if (!losses?.isFinal) return [];
-  return [{ label: "Seen", kind: "lost-inputs", text: describeLosses(losses) }];
-}
-
-/** Describes the lost messages. They have a `sum` if their amounts add up to what a counter lacks. */
-function describeLosses({ messages: [first], count, sum }: Losses): string {
-  const type = formatType(first);
-  const loss = count === 1
-    ? `a ${type} message to ${first.dest} was lost`
-    : `${count} ${type} messages to ${first.dest} were lost`;
-  if (sum === undefined) return `${loss}, and no copy arrived in time.`;
-  const amount = count === 1 ? "Its amount is" : "Their amounts add up to";
-  return `${loss}. ${amount} the missing ${sum}.`;
 }
 
 /** Says that Maelstrom's checker accepts the operations on the failed key, so that its pass confuses nobody. */

@@ -22,27 +22,40 @@ export type Owners = ReadonlyMap<TracedMessage, HistoryEntry>;
  */
 export function findOwners(table: Links): Owners {
   const owners = new Map<TracedMessage, HistoryEntry>();
-  const backgroundTypes = new Set<string>();
-  const openRequests = new Map<string, Set<TracedMessage>>();
-  const openAt = (node: string) =>
-    getOrInsert(openRequests, node, () => new Set());
-  for (const message of table.messages) {
-    const { src, dest, body, arrivals } = message;
-    const [request, secondRequest] = openAt(src);
-    const answered = table.at(message.request);
-    if (answered) {
-      openAt(src).delete(answered);
-    } else if (!request) {
-      if (table.roleOf(src) === "node") backgroundTypes.add(body.type);
-    } else if (!secondRequest) {
-      const owner = findOwner(message, request, table, owners);
-      if (owner) owners.set(message, owner);
-    }
-    if (arrivals > 0 && table.isRequest(message)) openAt(dest).add(message);
+  const backgroundTypes = findBackgroundTypes(table);
+  for (const [call, [request, secondRequest]] of withOpenRequests(table)) {
+    if (!request || secondRequest) continue;
+    const owner = findOwner(call, request, table, owners);
+    if (owner) owners.set(call, owner);
   }
   return new Map(
     [...owners].filter(([{ body }]) => !backgroundTypes.has(body.type)),
   );
+}
+
+/** Returns the types of the calls that any node has sent without an open request. */
+export function findBackgroundTypes(table: Links): Set<string> {
+  const types = new Set<string>();
+  for (const [{ src, body }, open] of withOpenRequests(table)) {
+    if (open.size === 0 && table.roleOf(src) === "node") types.add(body.type);
+  }
+  return types;
+}
+
+/** Yields each message that is no reply, with the requests that its sender had not answered yet. */
+function* withOpenRequests(
+  table: Links,
+): Generator<[TracedMessage, ReadonlySet<TracedMessage>]> {
+  const openRequests = new Map<string, Set<TracedMessage>>();
+  const openAt = (node: string) =>
+    getOrInsert(openRequests, node, () => new Set());
+  for (const message of table.messages) {
+    const { src, dest, arrivals } = message;
+    const answered = table.at(message.request);
+    if (answered) openAt(src).delete(answered);
+    else yield [message, openAt(src)];
+    if (arrivals > 0 && table.isRequest(message)) openAt(dest).add(message);
+  }
 }
 
 /** Returns the operation of a node's only open request, if `call` is the next step in serving it. */

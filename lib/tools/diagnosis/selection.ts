@@ -37,6 +37,7 @@ import {
 import type { CopyLookup } from "./lost_copies.ts";
 import { messageAt } from "./message_at.ts";
 import { listOwnedCalls } from "./owners.ts";
+import { refusalMarks } from "./refusals.ts";
 
 /** The number of messages that fit on a laptop's screen. */
 const MAX_MESSAGES = 14;
@@ -184,6 +185,7 @@ function failureGroups(
     ...evidenceGroups.slice(0, LEADING_EVIDENCE),
     ...operations.map((entry) => clientExchange(entry, table)),
     ...lastCalls.map(exchange),
+    ...refusalMarks(run.refusals).map(exchange),
   ];
   if (trail.marks.length > 0) {
     const trailExchanges = trail.operations.map((entry) =>

@@ -21,9 +21,9 @@ export function waitingMarks(run: Case): Mark[] {
   if (run.problem.kind === "no-set-up") return setUpMarks(run);
   const request = failed?.unanswered ? table.requestOf(failed) : undefined;
   if (request === undefined) return [];
-  // A proven cause has its own marks. Without any main cause, as after a crash,
-  // the calls prove nothing.
-  if (!main || isProven(main)) return [];
+  // A proven cause and a cycle of locks have their own marks. Without any main
+  // cause, as after a crash, the calls prove nothing.
+  if (!main || isProven(main) || run.trail.lockCycle) return [];
   const [_request, chainEnd] = explainMissingReply(run)?.messages ?? [];
   const mayServe = createServingTest(request, table);
   const failedCall = table.internal.findLast((call) =>

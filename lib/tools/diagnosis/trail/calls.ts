@@ -25,7 +25,7 @@ import {
 import { createServingTest } from "../../../testing/causes/messages/serving.ts";
 import type { Subject } from "../../../testing/causes/messages/subject.ts";
 import type { MessageTable } from "../../../testing/causes/messages/table.ts";
-import type { Mark, Role } from "../../../testing/causes/pointers.ts";
+import type { Label, Mark, Role } from "../../../testing/causes/pointers.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
@@ -35,6 +35,8 @@ const MAX_EXAMPLES = 3;
 
 /** The marks of an operation's calls. In each list, the latest call comes first. */
 export interface CallMarks {
+  /** The writes that stored the operation's own value, if results disagree about it. */
+  contested: Mark[];
   /** The requests to peers, followed by the writes and the failed reads of stores. */
   decisive: Mark[];
   /** The successful reads from stores. */
@@ -65,7 +67,8 @@ export function callMarks(
   accesses: readonly Access[],
 ): CallMarks {
   const { table } = subject;
-  const calls = foldCalls(listCalls(operation, ownCalls, subject), subject);
+  const allCalls = listCalls(operation, ownCalls, subject);
+  const calls = foldCalls(allCalls, subject);
   const latestFirst = calls.toReversed();
   const isSuccessfulRead = ({ call }: FoldedCall) =>
     classifyCall(call) === "read" && !table.errorOf(call);
@@ -78,10 +81,32 @@ export function callMarks(
   ];
   const shown = new Set(calls.map(({ call }) => call));
   return {
+    contested: markContestedWrites(operation, allCalls, subject),
     decisive: [...toPeers, ...toStores].flatMap(toMarks),
     reads: latestFirst.filter(isSuccessfulRead).flatMap(toMarks),
     earlierWrite: mark(findEarlierWrite(shown, accesses)?.request, "write"),
   };
+}
+
+/** Marks the successful writes of a value that an operation has sent, and that the problem is about. */
+function markContestedWrites(
+  { request, status, index }: HistoryEntry,
+  calls: readonly TracedMessage[],
+  subject: Subject,
+): Mark[] {
+  const { table, problem: { keys: [key] = [] } } = subject;
+  const values = findWrongValues(subject)
+    .filter((value) => containsUnderKey(request, key, value));
+  const hasStoredValue = (call: TracedMessage) =>
+    classifyCall(call) === "write" && call.reply !== undefined &&
+    !table.errorOf(call) &&
+    values.some((value) => contains(listStoredValues(call, table), value));
+  const text = `stored, but operation ${index} then failed`;
+  const label: Label | undefined = status === "ok"
+    ? undefined
+    : { kind: "stored-in-vain", text };
+  // The later writes may only have kept the value.
+  return mark(calls.find(hasStoredValue), "write", { label });
 }
 
 /** Returns the role of a node's call to a peer or a service. */

@@ -12,7 +12,13 @@ import type { Subject } from "../../../testing/causes/messages/subject.ts";
 import type { Label, Mark } from "../../../testing/causes/pointers.ts";
 import { listOwnedCalls, type Owners } from "../owners.ts";
 import { callMarks } from "./calls.ts";
+import {
+  countDeliveries,
+  type Deliveries,
+  deliveryMarks,
+} from "./deliveries.ts";
 import { inputMarks } from "./inputs.ts";
+import { findLockCycle, type LockCycle, lockCycleMarks } from "./lock_cycle.ts";
 import { findLosses, type Losses } from "./losses.ts";
 import { type Excess, findFirstExcess } from "./sums.ts";
 
@@ -24,14 +30,27 @@ export interface Trail {
   marks: readonly Mark[];
   /** The lost messages that might have corrected the result. */
   losses?: Losses | undefined;
+  /** The counts of the messages to a node with a wrong sum. */
+  deliveries?: Deliveries | undefined;
+  /** The locks for which the failed transaction and another one wait. */
+  lockCycle?: LockCycle;
 }
 
 /** The empty trail. */
 export const NO_TRAIL: Trail = { operations: [], marks: [] };
 
-/** Returns the trail of the problem's first operation. It is empty if that operation got no reply. */
+/**
+ * Returns the trail of the problem's first operation. If that operation got no
+ * reply, only a cycle of locks is a trail.
+ */
 export function followTrail(subject: Subject, owners: Owners): Trail {
   const { table, operations } = subject;
+  const accesses = replayStores(table);
+  const lockCycle = findLockCycle(subject, accesses, owners);
+  if (lockCycle) {
+    const [, { holder: rival }] = lockCycle;
+    return { operations: [rival], lockCycle, marks: lockCycleMarks(lockCycle) };
+  }
   // An earlier read that is too large is closer to the mistake than the failed one.
   const excess = findFirstExcess(subject);
   const wrong = excess?.read ?? operations[0];
@@ -39,19 +58,25 @@ export function followTrail(subject: Subject, owners: Owners): Trail {
   const reply = table.replyTo(wrong);
   if (!reply) return NO_TRAIL;
 
-  const accesses = replayStores(table);
   const markCalls = (entry: HistoryEntry) =>
     callMarks(entry, listOwnedCalls(entry, owners), subject, accesses);
   const writers = findWriters(subject).filter((writer) =>
     !operations.includes(writer)
   );
-  const related = [...operations.slice(1), ...writers];
+  // The calls of a failed operation also show why it has failed, so they come first.
+  const related = [...operations.slice(1), ...writers]
+    .sort((a, b) => Number(a.status === "ok") - Number(b.status === "ok"));
   const calls = markCalls(wrong);
   const relatedCalls = related.map(markCalls);
 
   const losses = excess ? undefined : findLosses(wrong, reply, subject);
   const lost = losses ? markLosses(losses) : [];
   const finalLosses = losses?.isFinal ? lost : [];
+  const deliveries = countDeliveries(operations[0] ?? wrong, subject);
+  // Final losses say more than a count, unless they leave out repeated messages.
+  const prefersLosses = losses?.isFinal &&
+    (losses.sum !== undefined || !deliveries?.repeated.length);
+  const counted = prefersLosses ? undefined : deliveries;
   // A node's inputs shape its results, but don't show why it has refused a request.
   const inputs = isRefused(wrong)
     ? { withValue: [], latest: [] }
@@ -60,6 +85,8 @@ export function followTrail(subject: Subject, owners: Owners): Trail {
   // the first marks.
   const marks = [
     ...finalLosses,
+    ...counted ? deliveryMarks(counted) : [],
+    ...[calls, ...relatedCalls].flatMap(({ contested }) => contested),
     ...inputs.withValue,
     ...calls.decisive,
     ...mark(reply, "reply", {
@@ -74,7 +101,8 @@ export function followTrail(subject: Subject, owners: Owners): Trail {
     ...calls.earlierWrite,
     ...relatedCalls.flatMap(({ reads }) => reads),
   ];
-  return { operations: excess ? [wrong] : writers, losses, marks };
+  const others = excess ? [wrong] : writers;
+  return { operations: others, losses, deliveries: counted, marks };
 }
 
 /** Marks the first lost message, which stands for the later ones. */

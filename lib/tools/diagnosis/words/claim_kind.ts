@@ -41,6 +41,9 @@ export type PlaceKind =
 type NoteKind =
   | "library-warning"
   | "lost-inputs"
+  | "deliveries"
+  | "refused-calls"
+  | "lock-cycle"
   | "never-sent"
   | "never-answered"
   | "null-reads"
