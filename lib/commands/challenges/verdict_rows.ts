@@ -5,7 +5,7 @@
 import { shadeOf } from "../../tools/diagnosis/analysis/ending.ts";
 import { withWarning } from "../../tools/diagnosis/words/ending_words.ts";
 import { layOutOpening } from "../../tools/report/story/opening.ts";
-import { secondVerdict, storyLines } from "../../tools/report/story/story.ts";
+import { storyLines } from "../../tools/report/story/story.ts";
 import { sentenceRows, type Style } from "../../tools/report/story/style.ts";
 import {
   type CommandResult,
@@ -61,7 +61,7 @@ export function closingRows(
       : [];
   }
   if (omitsLine) return [];
-  const [line = `${story.headline.line}.`] = secondVerdict(result.json);
+  const line = `${story.headline.line}.`;
   return verdictRows(withWarning(line, result.ending), result, style);
 }
 

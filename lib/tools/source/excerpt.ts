@@ -46,10 +46,15 @@ export class Excerpt {
    * function. Those are all of its lines, unless it is long.
    */
   missingOf(part: Span): number[] {
-    const needed = this.#own.length <= MAX_WHOLE_LINES
-      ? this.#own
-      : this.#withOpeners(this.#own.filter((line) => isWithin(line, part)));
-    return needed.filter((line) => !this.#shown.has(line));
+    return this.#own.length <= MAX_WHOLE_LINES
+      ? this.#own.filter((line) => !this.#shown.has(line))
+      : this.missingWithin(part);
+  }
+
+  /** Returns the hidden lines of a part of the function, and of the blocks' openers around it. */
+  missingWithin(part: Span): number[] {
+    return this.#withOpeners(this.#own.filter((line) => isWithin(line, part)))
+      .filter((line) => !this.#shown.has(line));
   }
 
   /** Shows some lines, and the function's first line. */

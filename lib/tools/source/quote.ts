@@ -26,6 +26,10 @@ export interface QuotedLine {
   text: string;
   /** An ellipsis if the code after the line is left out, and otherwise empty. */
   fold: string;
+  /** The number of times that the line ran, if that differs from the line above. */
+  count?: number | undefined;
+  /** The time of the line's last run in words, such as "last ran at 0.25 s". */
+  lastRun?: string | undefined;
 }
 
 /** Returns the first mark that covers a line. */

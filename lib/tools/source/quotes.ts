@@ -4,8 +4,9 @@
  * branch of one, that took part in the failure.
  */
 import { getOrInsert } from "../../util/get_or_insert.ts";
-import type { Block } from "../diagnosis/analysis/source_lines.ts";
+import type { Block, Margin } from "../diagnosis/analysis/source_lines.ts";
 import type { SourceMark } from "../diagnosis/story/story.ts";
+import { withCounts } from "./counted_lines.ts";
 import {
   Excerpt,
   MAX_WHOLE_LINES,
@@ -29,11 +30,13 @@ export interface QuotableFiles {
   /** Returns a place's file if it can be quoted, as the same object each time. */
   sourceAt(place: Quotable): QuotedFile | undefined;
   shortNames?: Sources["shortNames"];
+  margin?: Margin | undefined;
 }
 
 /**
  * Quotes the functions around some marks, and then those of some blocks. The
- * arguments and the result are ordered by importance.
+ * arguments and the result are ordered by importance. If not all blocks fit,
+ * those with a line in the timeline get their room first.
  */
 export function chooseQuotes(
   marks: readonly SourceMark[],
@@ -48,6 +51,9 @@ export function chooseQuotes(
 
   const selection = new Selection(marks, files);
   for (const mark of quoted) selection.addMark(mark);
+  for (const block of blocks) {
+    if (block.isInTimeline) selection.reserve(block);
+  }
   for (const block of blocks) selection.addBlock(block);
   for (const mark of separate) selection.addMark(mark);
   return selection.quotes();
@@ -82,21 +88,36 @@ class Selection {
     this.#show(excerpt, mark, this.#fits(lines) ? lines : [mark.line]);
   }
 
-  /**
-   * Shows the function of a block if the limit allows. If a long one exceeds
-   * the limit, its start and the lines around its marks may still fit.
-   */
+  /** Gives a block its room now. It gets its position among the quotes when it is added. */
+  reserve(block: Block): void {
+    const excerpt = this.#excerptAt(block);
+    const lines = excerpt && this.#fittingLines(block, excerpt);
+    if (lines) excerpt.show(lines);
+  }
+
+  /** Shows the function of a block if the limit allows. */
   addBlock(block: Block): void {
     const excerpt = this.#excerptAt(block);
     if (excerpt === undefined) return;
-    const whole = excerpt.missingOf({ from: block.line, to: block.lastLine });
+    const lines = this.#fittingLines(block, excerpt);
+    if (lines || excerpt.size > 0) this.#show(excerpt, block, lines ?? []);
+  }
+
+  /**
+   * Returns the lines to add for a block, if the limit allows any. If a long
+   * function exceeds the limit, its start and the lines around its marks may still fit.
+   */
+  #fittingLines(block: Block, excerpt: Excerpt): number[] | undefined {
+    const span = { from: block.line, to: block.lastLine };
+    const whole = block.isPartial
+      ? excerpt.missingWithin(span)
+      : excerpt.missingOf(span);
     const start = whole.slice(0, MAX_WHOLE_LINES);
     const aroundMarks = this.#marks
       .filter((mark) => this.#excerptAt(mark) === excerpt)
       .flatMap(({ line = 0 }) => excerpt.missingAround(line));
     const folded = [...new Set([...start, ...aroundMarks])];
-    const lines = [whole, folded, start].find((lines) => this.#fits(lines));
-    if (lines) this.#show(excerpt, block, lines);
+    return [whole, folded, start].find((lines) => this.#fits(lines));
   }
 
   quotes(): Quote[] {
@@ -109,7 +130,10 @@ class Selection {
       const own = marks.filter((mark) => this.#excerptAt(mark) === shown);
       const place = own[0] ?? reason;
       const title = this.#titleAt(place, shown);
-      return { place, title, marks: own, lines: shown.quoteLines() };
+      const margin = this.#files.margin?.files
+        .find(({ file }) => file === place.file);
+      const lines = withCounts(shown.quoteLines(), margin);
+      return { place, title, marks: own, lines };
     });
   }
 

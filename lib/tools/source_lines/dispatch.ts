@@ -1,7 +1,6 @@
 /**
- * Recognises the types of messages in source text: in the names of handlers,
- * and in the branches of a dispatcher. A dispatcher is a `switch`, a `match` or
- * a chain of `if`s on the type of a message.
+ * Recognises the branches of a dispatcher in source text. A dispatcher is a
+ * `switch`, a `match` or a chain of `if`s on the type of a message.
  */
 import type { Definition } from "../source/functions.ts";
 import type { Outline } from "../source/outline.ts";
@@ -55,17 +54,12 @@ function extractTest(text: string): string | undefined {
   return BRANCHES.map((pattern) => pattern.exec(text)?.[1]).find(Boolean);
 }
 
-/** Whether a text has a type in any spelling, such as `"commit_offsets"` or `handleCommitOffsets`. */
-export function mentionsType(text: string, type: string): boolean {
+/** Whether a text has a type in any spelling, such as `"commit_offsets"` or `TypeCommitOffsets`. */
+function mentionsType(text: string, type: string): boolean {
   const wanted = normalise(type);
   return text.split(/[^\w-]+/).map(normalise).some((word) =>
     word === wanted || word.replace(AFFIX, "") === wanted
   );
-}
-
-/** Whether a name has a word that marks a handler, as `on_read` and `readHandler` do. */
-export function isHandlerName(name: string): boolean {
-  return AFFIX.test(normalise(name));
 }
 
 function normalise(name: string): string {

@@ -34,13 +34,13 @@ export function inFailedRun(
   run: Repeat,
   places: Places,
 ): FoundLines {
-  const { senders, lines: { unreleased } } = places;
+  const { senders, margin, lines: { unreleased } } = places;
   // The failed run has already shown the lines that wait for a lock.
   const lines = first.symptoms.waitsForLock
     ? { ...NO_LINES, unreleased }
     : places.lines;
   const numbers = matchMessages(first.result, run.result);
-  if (numbers) return renumber({ lines, senders }, numbers);
+  if (numbers) return { ...renumber({ lines, senders }, numbers), margin };
 
   if (!keepsProof(first, run)) {
     // A forgotten lock is a fact about the program, whichever run shows it.
@@ -49,7 +49,7 @@ export function inFailedRun(
   }
   if (!hasPlaces(lines) && !lines.uncaught) return { lines };
   const other = splitMarksByLine(run, senders);
-  return { lines: { ...lines, fromOtherRun: "all" }, senders, other };
+  return { lines: { ...lines, fromOtherRun: "all" }, senders, margin, other };
 }
 
 /**

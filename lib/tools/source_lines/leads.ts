@@ -7,8 +7,10 @@ import { findWriteName } from "../../testing/checkers/data_kind.ts";
 import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { SNAPSHOTS_CHECK } from "../../testing/checkers/snapshots/check_snapshots.ts";
+import type { AnyCause } from "../../testing/causes/detectors/cause.ts";
 import { findUnansweredRequest } from "../../testing/causes/detectors/missing_reply.ts";
 import {
+  hasArrived,
   isBetweenNodes,
   isClient,
   type TracedMessage,
@@ -29,10 +31,11 @@ import type { Place } from "../languages/shared/place.ts";
 import type { Rejection } from "../runner/network.ts";
 
 /**
- * The thing that some code did with a message. "could-send" stands for code
- * that could have passed a request on, but has never sent anything.
+ * The thing that some code did with a message. "built" is like "sent", but
+ * includes the functions that only wrap a call. "could-send" stands for code that
+ * could have passed a request on, but has never sent anything.
  */
-type Verb = "sent" | "handled" | "could-send";
+type Verb = "sent" | "built" | "handled" | "could-send";
 
 /** A pointer to some code of the node. */
 export type Lead =
@@ -44,8 +47,18 @@ export type Lead =
   | { name: string }
   /** The code that runs in threads and timers. */
   | "background"
+  /** The threads and timers that send messages, or only those that have stopped. */
+  | "senders"
+  | "stopped-senders"
   /** The main loop, which reads the input. */
   | "loop";
+
+/** The causes in which a value has never reached the node that lacks it. */
+const UNDELIVERED: readonly AnyCause["kind"][] = [
+  "value-lost",
+  "value-not-sent",
+  "value-spreading",
+];
 
 /** Returns the leads of a failure, the most promising first. */
 export function findLeads(run: Failed): Lead[] {
@@ -63,11 +76,12 @@ export function findLeads(run: Failed): Lead[] {
   const blamed = findBlamedMarks(run);
   const blamedLeads = blamed.flatMap((mark) => markLeads(mark, run));
   const [mainMark] = blamed;
+  const refusedCall = leadTo("built", run.refusals?.example);
 
   // The messages prove a wrong use of a store, so no other code matters.
   if (mainMark?.role === "access") {
     const served = findServedOperation(mainMark, run);
-    return [...blamedLeads, ...handlerLeads(served, run)];
+    return [...blamedLeads, ...refusedCall, ...handlerLeads(served, run)];
   }
 
   const failed = findFailedOperations(run);
@@ -77,15 +91,21 @@ export function findLeads(run: Failed): Lead[] {
     ...writerLeads(failed, run),
     ...replicationLeads(run),
   ];
+  // A read can't return a value that never reached its node.
+  const suspects = isUndelivered(run) ? [] : failed;
+  const isSuspect = ({ operation }: Mark) =>
+    !isUndelivered(run) || operation !== run.operations[0]?.index;
   return [
+    ...refusedCall,
     ...unanswered,
     ...reaperLeads(run),
+    ...stalledSenderLeads(run),
     ...blamedLeads,
     ...upstreamLeads(failed, run),
     ...unusedSenderLeads(failed, run),
     ...refusalLeads(failed, run),
-    ...failed.flatMap((entry) => handlerLeads(entry, run)),
-    ...run.marks.flatMap((mark) => markLeads(mark, run)),
+    ...suspects.flatMap((entry) => handlerLeads(entry, run)),
+    ...run.marks.filter(isSuspect).flatMap((mark) => markLeads(mark, run)),
     ...lastResorts,
   ];
 }
@@ -156,6 +176,24 @@ function replicatedConflictLeads({ marks, table }: Failed): Lead[] {
 function reaperLeads(run: Failed): Lead[] {
   if (!isFromCheck(run.problem, "callbacks", "calls")) return [];
   return [...placeLeads(run), "background"];
+}
+
+/**
+ * If something failed to reach a node, leads to the background senders that have
+ * stopped. If it is a value of a set, the others have fallen behind: they still
+ * send, but not that value.
+ */
+function stalledSenderLeads(run: Failed): Lead[] {
+  const { symptoms, marks } = run;
+  if (!symptoms.isOmission || symptoms.isFlood) return [];
+  if (marks.some(deliversValue)) return [];
+  return isUndelivered(run)
+    ? ["stopped-senders", "senders"]
+    : ["stopped-senders"];
+}
+
+function isUndelivered({ cause }: Failed): boolean {
+  return cause !== undefined && UNDELIVERED.includes(cause.kind);
 }
 
 /** Leads to the places that the failed check names. */
@@ -274,8 +312,7 @@ function unusedSenderLeads(
 /**
  * Returns the leads to the code that spreads a write: the senders and handlers
  * of each type of message between nodes. If something failed to happen although
- * the first operation succeeded, it adds the background work, and the handlers
- * of the set-up, which names the peers.
+ * the first operation succeeded, it adds the background work and the set-up.
  */
 function replicationLeads(run: Failed): Lead[] {
   const { table, symptoms, operations: [first] } = run;
@@ -283,19 +320,27 @@ function replicationLeads(run: Failed): Lead[] {
     table.internal.filter(isBetweenNodes),
     ({ body }) => body.type,
   );
-  const exchanges = [...byType.values()].flatMap(([message]) => [
-    ...leadTo("sent", message),
-    ...leadTo("handled", message),
+  const exchanges = [...byType.values()].flatMap((messages) => [
+    ...leadTo("sent", messages[0]),
+    ...leadTo("handled", messages.find(hasArrived)),
   ]);
   if (!symptoms.isOmission || first?.status !== "ok") return exchanges;
   return [...exchanges, "background", ...setUpLeads(first.node, run)];
 }
 
-/** Leads to a node's handlers of the set-up, the latest first: `topology` before `init`. */
+/**
+ * The set-up names a node's peers. So if the blamed node never sent anything to
+ * the failed node, this leads to the set-up's handlers: `topology`, then `init`.
+ */
 function setUpLeads(
   node: string,
-  { table, result: { setUp = [] } }: Failed,
+  { table, blame, history, result: { setUp = [] } }: Failed,
 ): Lead[] {
+  const sender = blame?.node === node ? undefined : blame?.node;
+  const hasHeard = table.internal.some(({ src, dest }) =>
+    dest === node && (sender === undefined || src === sender)
+  );
+  if (hasHeard || history.every((entry) => entry.node === node)) return [];
   return table.messages.slice(0, setUp.length)
     .filter(({ src, dest }) => isClient(src) && dest === node)
     .reverse()

@@ -5,12 +5,14 @@
  */
 import { findUnansweredRequest } from "../../testing/causes/detectors/missing_reply.ts";
 import { typeLabelOf } from "../../testing/causes/messages/message.ts";
-import type {
-  FrequentLine,
-  Senders,
-  SentBy,
-  SourceLines,
-  Uncaught,
+import {
+  type FrequentLine,
+  lookUpSenderStack,
+  type Margin,
+  type Senders,
+  type SentBy,
+  type SourceLines,
+  type Uncaught,
 } from "../diagnosis/analysis/source_lines.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
@@ -18,9 +20,11 @@ import { isWorthTracing } from "../diagnosis/selection.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { FailureCode } from "./failure_code.ts";
+import { createMargin } from "./margin.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import { keyOf } from "./place_key.ts";
 import { quoter } from "./quoter.ts";
+import { RunCounts } from "./run_counts.ts";
 import { SenderIndex } from "./senders.ts";
 import type { SourceFiles } from "./source_files.ts";
 import { findStuck, findUnreleasedLocks } from "./stuck.ts";
@@ -35,6 +39,7 @@ export type Repeat = ObservedRun & Failed;
 export interface Places {
   lines: SourceLines;
   senders: Senders;
+  margin?: Margin | undefined;
 }
 
 /** Collects the source lines that a repeat shows. */
@@ -42,8 +47,18 @@ export function findPlaces(repeat: Repeat, files: SourceFiles): Places {
   const index = new SenderIndex(repeat);
   const { stacks, byMessage } = index.all();
   const run = splitMarksByLine(repeat, { stacks, byMessage });
-  const failureCode = new FailureCode(run, index, files);
+  const counts = new RunCounts(run, files);
+  const failureCode = new FailureCode(run, index, counts, files);
   const addSourceText = quoter(run, files);
+  // A helper's line is shown only if no other line has a part in a message.
+  const tellingStacks = stacks.map((stack) => {
+    const stripped = failureCode.withoutHelpers(stack);
+    return (stripped.length > 0 ? stripped : stack).map(addSourceText);
+  });
+  const senders = { stacks: tellingStacks, byMessage };
+  const timeline = run.marks
+    .flatMap(({ m }) => lookUpSenderStack(m, senders).slice(0, 1));
+  const background = failureCode.tasks.map(({ code }) => code);
 
   /** Adds the source text to each call in an item's stack, and marks the shared calls. */
   function quoteStack<T extends { stack: Stack }>(item: T): T {
@@ -71,13 +86,11 @@ export function findPlaces(repeat: Repeat, files: SourceFiles): Places {
       neverRan: [],
       // This drops the blocks of a file that is newer than the program, because
       // they get no source text.
-      functions: failureCode.blocks().map(addSourceText)
+      functions: failureCode.blocks(timeline).map(addSourceText)
         .filter((block) => block.code),
     },
-    senders: {
-      stacks: stacks.map((stack) => stack.map(addSourceText)),
-      byMessage,
-    },
+    senders,
+    margin: createMargin(run, { counts, files, senders, background }),
   };
 }
 

@@ -13,7 +13,7 @@ import type { Place } from "../languages/shared/place.ts";
 import { type Definition, REGISTRATION } from "../source/functions.ts";
 import { essentialLines } from "../source/routine.ts";
 import { linesOf } from "../source/span.ts";
-import { findBranches, isHandlerName, mentionsType } from "./dispatch.ts";
+import { findBranches } from "./dispatch.ts";
 import { keyOf } from "./place_key.ts";
 import type { SourceFiles } from "./source_files.ts";
 
@@ -31,11 +31,8 @@ const REFERENCE = new RegExp(
 const METHOD = /^func \(|\(&?(mut )?self\b|^(async )?#?\w+\(/;
 /** Matches an arrow function or a lambda. */
 const CLOSURE = /=>|\blambda\b/;
-/** Matches a line that starts a thread, a task or a timer. */
-const STARTS_TASK =
-  /^go |\b(Thread|Timer|create_task|spawn|setInterval|every)\(/;
-/** Matches a line that waits for some time. */
-const SLEEPS = /\b(sleep|tick|NewTicker)\(/i;
+/** Matches a line that opens a closure, such as `go func() {` or `spawn(async move {`. */
+const OPENS_CLOSURE = /(\bfunc(tion)?\b|=>|\||\basync\b).*[{(]$/;
 /** Matches a call such as `send(`, `sendTo(`, `rpc(` or `SyncRPC(`. */
 const SENDS = /\b(send|(sync_?)?rpc)\w*\(/i;
 const READS_INPUT = /\bstdin\b|\binput\(\)/i;
@@ -50,6 +47,12 @@ const GETS_OR_COUNTS = /^(return [\w.#]+|[\w.#]+(\+\+| \+= 1));?$/;
 /** Captures the name in `RETRY_MS = 100` or `const wait time.Duration = 5 * time.Second`. */
 const NUMERIC_CONSTANT =
   /^(?:(?:pub|export|const|static|var|let) )*(\w+)(?::? +[\w.]+)? += .*\b\d/;
+/**
+ * Captures the name in a statement that gives a variable or a field a number
+ * other than 0, or a channel: `self.period = 0.5` or `queue: make(chan int),`.
+ */
+const SETTING =
+  /^(?:(?:const|var|let|mut) )*(?:\w+\.)*(\w+)(?:: \w+)? *(?::?=|:) .*(?:\b[1-9]|\bchan )/;
 /** Matches the first line of a list of Go's declarations. */
 const OPENS_DECLARATIONS = /^(const|var) \($/;
 /** A plain function has at most this many statements. */
@@ -60,9 +63,12 @@ const MAX_CANDIDATES = 2;
 /** A function, a branch of a dispatcher, or the loop of a script. */
 export interface Part extends Definition {
   file: string;
+  /** Whether the part is only a statement, whose function doesn't matter. */
+  isPartial?: boolean;
 }
 
-interface CodeLine {
+/** A line with code, without its indentation. */
+export interface CodeLine {
   file: string;
   line: number;
   text: string;
@@ -85,6 +91,8 @@ export class ProgramText {
   readonly #branches: Part[] = [];
   /** The top-level statements that give a name to a number, by that name. */
   readonly #constants = new Map<string, Part[]>();
+  /** The statements inside functions that do the same, or create a channel. */
+  readonly #settings = new Map<string, Part[]>();
   /** The outermost branch around each line, by the key of its place. */
   readonly #branchAt = new Map<string, Part>();
   // Without these two caches, a long file would take quadratic time.
@@ -122,22 +130,43 @@ export class ProgramText {
   }
 
   /**
-   * Returns the code that is registered for a type, that is named after it, or that tests for it.
+   * Returns the functions that are registered for a type.
    *
    * @param nearFile Decides between handlers in several files.
    */
   handlersOf(type: string, nearFile: string): Part[] {
-    const isForType = ({ handles }: Part) => handles === type;
-    const byCertainty = [
-      this.#definitions.filter(isForType),
-      this.#findRegistered(type),
-      this.#definitions.filter((part) => this.#isNamedAfter(part, type)),
-      this.#branches.filter(isForType),
-      // The methods in a table of handlers have the bare names of their types.
-      this.functionsNamed(type),
-    ];
-    const best = byCertainty.find(isNonEmpty) ?? [];
-    return chooseNearest(best, nearFile);
+    const inline = this.#definitions.filter(({ handles }) => handles === type);
+    const handlers = isNonEmpty(inline) ? inline : this.#findRegistered(type);
+    return chooseNearest(handlers, nearFile);
+  }
+
+  /**
+   * Returns the branches of dispatchers that test for a type.
+   *
+   * @param nearFile Decides between branches in several files.
+   */
+  branchesFor(type: string, nearFile: string): Part[] {
+    const branches = this.#branches.filter(({ handles }) => handles === type);
+    return chooseNearest(branches, nearFile);
+  }
+
+  /** Returns a line together with the block that it opens. */
+  statementAt({ file, line }: CodeLine): Part {
+    const { outline } = this.#sources(file).functions;
+    return { file, from: line, to: outline.end(line) };
+  }
+
+  opensClosure({ text }: CodeLine): boolean {
+    return OPENS_CLOSURE.test(text);
+  }
+
+  /** Whether a part has a number other than 0. */
+  hasNumber(part: Part): boolean {
+    return this.#essentialTextOf(part).some((text) => /\b[1-9]/.test(text));
+  }
+
+  linesMatching(pattern: RegExp): CodeLine[] {
+    return this.#lines.filter(({ text }) => pattern.test(text));
   }
 
   /** Returns the functions that a part calls or passes on, except for the handlers that it registers. */
@@ -149,19 +178,18 @@ export class ProgramText {
       .flatMap((text) => this.#findNamedIn(text, part.file));
   }
 
-  /** Returns the definitions of the numbers that a part uses, such as timeouts and limits. */
-  constantsOf(part: Part): Part[] {
+  /**
+   * Returns the definitions of the numbers that a part uses, such as timeouts
+   * and limits.
+   *
+   * @param isFixed Whether a statement inside a function counts as a definition.
+   */
+  constantsOf(part: Part, isFixed: (setting: Part) => boolean): Part[] {
     const words = new Set(this.#essentialTextOf(part).join(" ").match(/\w+/g));
-    return [...words].flatMap((word) =>
-      chooseNearest(this.#constants.get(word) ?? [], part.file)
-    );
-  }
-
-  /** Returns the functions that run in threads, tasks and timers, or that sleep. */
-  background(): Part[] {
-    return this.#lines.flatMap((code) => {
-      if (SLEEPS.test(code.text)) return this.#functionAround(code);
-      return STARTS_TASK.test(code.text) ? this.#findStarted(code) : [];
+    return [...words].flatMap((word) => {
+      const constants = this.#constants.get(word) ?? [];
+      const settings = this.#settings.get(word)?.filter(isFixed) ?? [];
+      return chooseNearest([...constants, ...settings], part.file);
     });
   }
 
@@ -229,18 +257,22 @@ export class ProgramText {
       const parent = outline.parent(line);
       const isTopLevel = parent === 0 ||
         OPENS_DECLARATIONS.test(outline.text(parent));
-      if (isTopLevel) this.#addIfConstant(code);
+      this.#addIfConstant(code, { isTopLevel });
     }
     for (const branch of findBranches(withCode, outline, types)) {
       this.#addBranch({ ...branch, file });
     }
   }
 
-  #addIfConstant({ file, line, text }: CodeLine): void {
-    const [, name] = NUMERIC_CONSTANT.exec(text) ?? [];
+  #addIfConstant(
+    { file, line, text }: CodeLine,
+    { isTopLevel }: { isTopLevel: boolean },
+  ): void {
+    const [, name] = (isTopLevel ? NUMERIC_CONSTANT : SETTING).exec(text) ?? [];
     if (name === undefined) return;
-    const part = { file, from: line, to: line };
-    getOrInsert(this.#constants, name, () => []).push(part);
+    const part = { file, from: line, to: line, isPartial: true };
+    const byName = isTopLevel ? this.#constants : this.#settings;
+    getOrInsert(byName, name, () => []).push(part);
   }
 
   #addBranch(branch: Part): void {
@@ -269,26 +301,10 @@ export class ProgramText {
       });
   }
 
-  /**
-   * Whether a function is named after a type, as `on_read` is. A name that
-   * doesn't look like a handler's, such as `read`, counts only below a decorator.
-   */
-  #isNamedAfter({ file, from, name = "" }: Part, type: string): boolean {
-    if (!mentionsType(name, type)) return false;
-    const hasDecorator = this.#textAt(file, from - 1).startsWith("@");
-    return isHandlerName(name) || hasDecorator;
-  }
-
-  /** Returns the code that a line starts: the closure that it opens, or else the functions that it names. */
-  #findStarted(code: CodeLine): Part[] {
-    const around = this.#functionAround(code);
-    const opensClosure = around.from === code.line && around.to > code.line;
-    return opensClosure ? [around] : this.#findNamedIn(code.text, code.file);
-  }
-
   #functionsMatching(pattern: RegExp): Part[] {
-    return this.#lines.filter(({ text }) => pattern.test(text))
-      .map((code) => this.#functionAround(code));
+    return this.linesMatching(pattern).map((code) =>
+      this.#functionAround(code)
+    );
   }
 
   #functionAround({ file, line }: Omit<CodeLine, "text">): Part {

@@ -82,6 +82,27 @@ export interface Block extends Place {
   file: string;
   line: number;
   lastLine: number;
+  /** Whether one of the lines has sent a message of the timeline. */
+  isInTimeline?: boolean | undefined;
+  /** Whether the rest of the function around these lines doesn't matter. */
+  isPartial?: boolean | undefined;
+}
+
+/** The counts that stand beside the quoted code. All are from one node. */
+export interface Margin {
+  node: string;
+  /** Whether the node was restarted, so that the counts start at its last restart. */
+  isSinceRestart: boolean;
+  files: readonly FileMargin[];
+}
+
+/** The margin of one file. Both records have the numbers of lines as their keys. */
+export interface FileMargin {
+  file: string;
+  /** The number of times that each line ran. A line whose count is unknown is missing. */
+  counts: Readonly<Record<number, number>>;
+  /** The time of the last run, for the few lines whose time is shown. */
+  lastMs: Readonly<Record<number, number>>;
 }
 
 /** The place at which a node was when it should have replied. */

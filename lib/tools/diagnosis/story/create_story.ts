@@ -4,8 +4,9 @@
  * test, in which Gyre looks for source lines. A search is a use of `gyre sim`.
  */
 import { ALL_RULES } from "../../../testing/causes/rules/programs.ts";
+import type { Place } from "../../languages/shared/place.ts";
 import type { TestOptions } from "../../runner/options.ts";
-import type { Senders, SourceLines } from "../analysis/source_lines.ts";
+import type { Margin, Senders, SourceLines } from "../analysis/source_lines.ts";
 import type { Summary } from "../analysis/summary.ts";
 import type { EndedRun, Examination } from "../examine.ts";
 import { isReplicatedConflict } from "../replication.ts";
@@ -38,6 +39,8 @@ import { wholeRunLines } from "./whole_run.ts";
 export interface FoundLines {
   lines: SourceLines;
   senders?: Senders;
+  /** The line counts. They are missing unless they fit the run that the story describes. */
+  margin?: Margin | undefined;
   /**
    * The repeat, if its messages differ from those of the failed run. The lines
    * and senders then belong to the repeat.
@@ -69,6 +72,7 @@ export function createStory(
   const logs = differingRepeat ? [] : ended.logs.lines; // a repeat keeps no logs
   const events = selectEvents(run, repeat?.senders, logs);
   const { places, caveats } = applyStackRules(stacked, events.arrows);
+  const functions = repeat?.lines.functions ?? [];
   const isValid = summary.verdict === "valid";
   // A failed recovery may have no other requests than its probes, so they count.
   const omitsProbes = search && first.problem.kind !== "no-recovery";
@@ -83,9 +87,6 @@ export function createStory(
     isComplete: search ? search.title === undefined : isValid,
     run: differingRepeat ? "repeat" : "first",
     aboutRepeat: describeRepeat(first, repeat, options),
-    repeatHeadline: run.problems.headline === first.problems.headline
-      ? undefined
-      : createHeadline(run, ended),
     problems: run.problems,
     notes: [...run.notes, ...repeatErrorNotes(stacked)],
     size: sizeText(options.nodeIds.length, requests, causedFaults.length),
@@ -94,7 +95,9 @@ export function createStory(
     drawnOperations: listDrawnOperations(run),
     places,
     caveats,
-    functions: repeat?.lines.functions ?? [],
+    functions,
+    margin: repeat?.margin &&
+      forFilesOf([...places, ...functions], repeat.margin),
     hasLookedForLines: repeat !== undefined,
     remarks: listRemarks(summary, ended),
     extras: listExtras(first, ended),
@@ -115,6 +118,13 @@ function applyStackRules(
     rule.caveats?.(run, allPlaces) ?? []
   );
   return { places, caveats };
+}
+
+/** Drops the counts of the files that aren't quoted, so that a stored story stays small. */
+function forFilesOf(places: readonly Place[], margin: Margin): Margin {
+  const quoted = new Set(places.map(({ file }) => file));
+  const files = margin.files.filter(({ file }) => quoted.has(file));
+  return { ...margin, files };
 }
 
 /** Returns the indices of the problem's operations, if one of its causes asks for a drawing of them. */
@@ -148,8 +158,7 @@ function describeProgram({ options, invocation }: EndedRun): RunProgram {
 }
 
 /**
- * Tells the reader that the rest of the verdict describes the repeat, if it
- * does. The repeat's headline follows if it differs from the first run's
+ * Tells the reader that the story describes the repeat, if it does. The repeat's headline follows if it differs from the first run's
  * headline.
  */
 function describeRepeat(
@@ -161,7 +170,7 @@ function describeRepeat(
   const { headline } = repeat.other.problems;
   const time = repeat.lines.isRealTime ? "real" : "virtual";
   const start =
-    `The rest describes a second run in ${time} time, which failed in the same way`;
+    `The code and the timeline are from a second run in ${time} time, which failed in the same way`;
   return headline === first.problems.headline
     ? [`${start}.`]
     : [`${start}:`, `${capitalized(headline, options.nodeIds)}.`];

@@ -8,7 +8,7 @@
 import type { Label } from "../../../testing/causes/pointers.ts";
 import type { NodeCommand, StaleBuild } from "../../languages/runtime.ts";
 import type { Place } from "../../languages/shared/place.ts";
-import type { Block } from "../analysis/source_lines.ts";
+import type { Block, Margin } from "../analysis/source_lines.ts";
 import type { Summary } from "../analysis/summary.ts";
 import type { PlaceKind } from "../words/claim_kind.ts";
 import type { Note, Statement } from "../words/note.ts";
@@ -30,8 +30,6 @@ export interface Story {
   run: "first" | "repeat";
   /** The sentences that introduce the repeat, if the story describes it. */
   aboutRepeat: readonly string[];
-  /** The repeat's headline, if the story describes the repeat, and its headline differs. */
-  repeatHeadline?: Headline | undefined;
   problems: ProblemWords;
   notes: readonly Note[];
   /** The numbers of nodes, requests and faults in the first run. */
@@ -50,6 +48,8 @@ export interface Story {
   caveats: readonly Note[];
   /** The functions to quote, by importance. */
   functions: readonly Block[];
+  /** How often the quoted lines ran, in the run that the story describes. */
+  margin?: Margin | undefined;
   hasLookedForLines: boolean;
   /** The facts about the run as a whole. */
   remarks: readonly Note[];

@@ -5,9 +5,10 @@
  */
 import { type Content, Html, markup } from "../../../util/html.ts";
 import { memoized } from "../../../util/memoized.ts";
-import type { Block } from "../../diagnosis/analysis/source_lines.ts";
+import type { Block, Margin } from "../../diagnosis/analysis/source_lines.ts";
 import type { SourceMark } from "../../diagnosis/story/story.ts";
 import { plainText } from "../../../util/plain_text.ts";
+import { countText, countWidth, legendOf } from "../../source/counted_lines.ts";
 import { placeNamer } from "../../source/place_namer.ts";
 import { markAt, type Quote } from "../../source/quote.ts";
 import { chooseQuotes } from "../../source/quotes.ts";
@@ -30,10 +31,12 @@ const NO_LINE = "Gyre knows no line for this place.";
 /** Renders the excerpts of one report, and colours each file only once. */
 export class ExcerptRenderer {
   readonly #sources: Sources;
+  readonly #margin: Margin | undefined;
   readonly #colourLines = memoized(colourLines);
 
-  constructor(sources: Sources) {
+  constructor(sources: Sources, margin?: Margin) {
     this.#sources = sources;
+    this.#margin = margin;
   }
 
   /**
@@ -48,22 +51,27 @@ export class ExcerptRenderer {
   ): Promise<Html> {
     const quotes = chooseQuotes(marks, functions, {
       shortNames: this.#sources.shortNames,
+      margin: this.#margin,
       sourceAt: (place) => {
         const source = findSource(this.#sources, place);
         return typeof source === "string" ? undefined : source;
       },
     });
     const nameOf = placeNamer([...marks, ...functions]);
+    const width = countWidth(quotes);
     const figures: Html[] = [];
     for (const quote of quotes) {
       const caption = captionHtml(nameOf(quote.place), quote);
-      const body = await this.#bodyHtml(quote);
+      const body = await this.#bodyHtml(quote, width);
       figures.push(markup`<figure class="excerpt">${caption}${body}</figure>`);
     }
-    return markup`${figures}`;
+    const legend = this.#margin && width > 0
+      ? markup`<p class="soft count-legend">${legendOf(this.#margin)}</p>`
+      : "";
+    return markup`${legend}${figures}`;
   }
 
-  async #bodyHtml(quote: Quote): Promise<Content> {
+  async #bodyHtml(quote: Quote, countWidth: number): Promise<Content> {
     const source = findSource(this.#sources, quote.place);
     if (typeof source === "string") return missingSourceHtml(quote, source);
     // A place has its `code` only if Gyre has checked that the file is not newer
@@ -71,7 +79,7 @@ export class ExcerptRenderer {
     const isDoubtful = source.mayDiffer && !quote.place.code;
     return [
       isDoubtful ? markup`<p class="doubt">${MAY_DIFFER}</p>` : "",
-      linesHtml(quote, await this.#colourLines(source)),
+      linesHtml(quote, await this.#colourLines(source), countWidth),
     ];
   }
 }
@@ -117,16 +125,26 @@ function missingSourceHtml({ place, marks }: Quote, lack: NoSource): Content {
 function linesHtml(
   { marks, lines }: Quote,
   colouredLines: readonly string[],
+  countWidth: number,
 ): Content {
   const lastLineOf = (mark: SourceMark) =>
     lines.findLast(({ at }) => markAt([mark], at))?.at;
-  return lines.map(({ at, fold }) => {
+  return lines.map((line) => {
+    const { at, fold, lastRun } = line;
     // `at` counts from 1, and `fold` is an ellipsis if later lines are left out.
     const code = new Html(colouredLines[at - 1] + fold);
     const tone = markAt(marks, at)?.tone;
     const indent = indentOf(code);
+    const count = countWidth > 0
+      ? markup`<span class="count" style="width:${countWidth}ch">${
+        countText(line)
+      }</span>`
+      : "";
     return [
-      markup`<div class="line ${tone}" data-line="${at}"><code style="--indent:${indent}">${code}</code></div>`,
+      markup`<div class="line ${tone}" data-line="${at}">${count}<code style="--indent:${indent}">${code}</code></div>`,
+      lastRun
+        ? markup`<div class="remark last-run">Line ${at} ${lastRun}.</div>`
+        : "",
       marks.filter((mark) => lastLineOf(mark) === at).map(remarkHtml),
     ];
   });

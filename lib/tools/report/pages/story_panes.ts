@@ -41,7 +41,7 @@ export async function layOutPanes(
   const { story } = run.diagnosis;
   const { arrows, places, functions } = story;
   const verdict = describeVerdict(run);
-  const excerpts = new ExcerptRenderer(sources);
+  const excerpts = new ExcerptRenderer(sources, story.margin);
   const { views, style } = await renderMessageViews(arrows, excerpts);
   const caveats = listCaveats(story);
   const code = await excerpts.render(places, functions);

@@ -55,11 +55,11 @@ export function layOutStory(
   const remarks = terminalLines(story.remarks, style);
   return [
     ...spaced([
-      style.isVerbose ? [...extraRows(story), ...wrap(story.aboutRepeat)] : [],
+      style.isVerbose ? extraRows(story) : [],
       source,
       wrap(caveats),
       renderNotes([...notes.facts, ...notes.uncaught]),
-      eventRows(story, style),
+      [...wrap(story.aboutRepeat), ...eventRows(story, style)],
       [...problemRows(story, style), ...renderNotes(notes.conclusion)],
     ]),
     "",

@@ -3,8 +3,8 @@
  *
  * ```text
  *   node.py:12, in on_read
- *     11 | def on_read(request):
- *   > 12 |     reply(request)  ← Sent here
+ *         11 | def on_read(request):
+ *   25× > 12 |     reply(request)  ← Sent here
  * ```
  */
 import {
@@ -15,6 +15,7 @@ import {
 import type { SourceMark } from "../../diagnosis/story/story.ts";
 import { plainText } from "../../../util/plain_text.ts";
 import { wrap } from "../../../util/wrap.ts";
+import { countText } from "../../source/counted_lines.ts";
 import { markAt, type Quote } from "../../source/quote.ts";
 import type { Tone } from "../terminal/verdict_colour.ts";
 import { type Style, widthOf } from "./style.ts";
@@ -32,36 +33,51 @@ const TONES: Readonly<Record<SourceMark["tone"], Tone>> = {
   related: "place",
 };
 
+/** The words that stand beside a line of code. */
+interface Remark {
+  text: string;
+  tone: Tone;
+}
+
 /**
  * Renders quoted source for the terminal, with a heading, line numbers and
  * marks.
  *
  * @param name The name of the quote's place, such as "node.py:12".
+ * @param countWidth The room for the lines' counts, which all quotes share.
  */
-export function quoteRows(quote: Quote, name: string, style: Style): string[] {
+export function quoteRows(
+  quote: Quote,
+  name: string,
+  style: Style,
+  countWidth: number = 0,
+): string[] {
   const { paint } = style;
   const heading = headingRow(quote.title, name, style);
-  const lines = quote.lines.map(({ at, text, fold }) => ({
-    at,
-    text: text.replaceAll("\t", "  ").trimEnd() + fold,
+  const lines = quote.lines.map((line) => ({
+    ...line,
+    text: line.text.replaceAll("\t", "  ").trimEnd() + line.fold,
   }));
   if (!isNonEmpty(lines)) return [rowWithoutSource(quote, heading, style)];
 
   const nonBlank = lines.filter(({ text }) => text !== "");
   const indent = Math.min(...nonBlank.map(({ text }) => depthOf(text)));
   const digits = String(lastItem(lines).at).length;
-  const width = widthOf(style) - digits - GUTTER_WIDTH;
-  const gutter = (number: number | "", mark?: SourceMark) => {
+  const marginWidth = countWidth > 0 ? countWidth + 1 : 0;
+  const width = widthOf(style) - marginWidth - digits - GUTTER_WIDTH;
+  const gutter = (number: number | "", count = "", mark?: SourceMark) => {
+    const margin = count.padStart(countWidth).padEnd(marginWidth);
     const text = `${String(number).padStart(digits)} |`;
     return mark
-      ? `  ${paint(`> ${text}`, TONES[mark.tone])} `
-      : `    ${paint(text, "soft")} `;
+      ? `  ${margin}${paint(`> ${text}`, TONES[mark.tone])} `
+      : `  ${margin}  ${paint(text, "soft")} `;
   };
-  const rows = lines.flatMap(({ at, text }) => {
+  const rows = lines.flatMap((line) => {
+    const { at, text, lastRun } = line;
     const code = wrapCode(text.slice(indent), width);
     const marks = quote.marks.filter(({ line }) => line === at);
-    const firstGutter = gutter(at, markAt(quote.marks, at));
-    return addRemark(code, marks, width, style)
+    const firstGutter = gutter(at, countText(line), markAt(quote.marks, at));
+    return addRemark(code, remarkOf(marks, lastRun), width, style)
       .map((row, i) => ((i === 0 ? firstGutter : gutter("")) + row).trimEnd());
   });
   return [heading, ...rows];
@@ -84,7 +100,8 @@ function rowWithoutSource(
 ): string {
   const cells = [heading];
   if (place.code) cells.push(plainText(place.code));
-  if (isNonEmpty(marks)) cells.push(paintRemark("←", marks, style));
+  const remark = remarkOf(marks);
+  if (remark) cells.push(style.paint(`← ${remark.text}`, remark.tone));
   return cells.join("  ");
 }
 
@@ -102,31 +119,31 @@ function wrapCode(code: string, width: number): NonEmpty<string> {
   return [first, ...rest.map((text) => indent + text)];
 }
 
-/** Puts the remark of a line's marks after its code, or else below it. */
+/** Puts a remark after a line's code, or else below it. */
 function addRemark(
   code: NonEmpty<string>,
-  marks: readonly SourceMark[],
+  remark: Remark | undefined,
   width: number,
-  style: Style,
+  { paint }: Style,
 ): string[] {
-  if (!isNonEmpty(marks)) return code;
+  if (remark === undefined) return code;
+  const { text, tone } = remark;
   const last = lastItem(code);
-  if (`${last}  ← ${remarkText(marks)}`.length <= width) {
-    return [...code.slice(0, -1), `${last}  ${paintRemark("←", marks, style)}`];
+  if (`${last}  ← ${text}`.length <= width) {
+    return [...code.slice(0, -1), `${last}  ${paint(`← ${text}`, tone)}`];
   }
   const indent = " ".repeat(depthOf(code[0]));
-  return [...code, indent + paintRemark("^", marks, style)];
+  return [...code, indent + paint(`^ ${text}`, tone)];
 }
 
-function remarkText(marks: readonly SourceMark[]): string {
-  const texts = new Set(marks.map(({ label, brief = label }) => brief));
-  return plainText([...texts].slice(0, MAX_REMARKS).join("; "));
-}
-
-function paintRemark(
-  pointer: string,
-  marks: Readonly<NonEmpty<SourceMark>>,
-  { paint }: Style,
-): string {
-  return paint(`${pointer} ${remarkText(marks)}`, TONES[marks[0].tone]);
+/** Joins the remarks of a line's marks, and the time of its last run. */
+function remarkOf(
+  marks: readonly SourceMark[],
+  lastRun?: string,
+): Remark | undefined {
+  const briefs = new Set(marks.map(({ label, brief = label }) => brief));
+  const texts = [...briefs].slice(0, MAX_REMARKS).concat(lastRun ?? []);
+  if (texts.length === 0) return undefined;
+  const tone = isNonEmpty(marks) ? TONES[marks[0].tone] : "place";
+  return { text: plainText(texts.join("; ")), tone };
 }

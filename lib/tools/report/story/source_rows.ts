@@ -1,6 +1,7 @@
 /** Renders the functions of a failure for the terminal. */
 import { isAbsolute, relative } from "node:path";
 import type { Story } from "../../diagnosis/story/story.ts";
+import { countWidth, legendOf } from "../../source/counted_lines.ts";
 import { placeNamer } from "../../source/place_namer.ts";
 import { chooseQuotes } from "../../source/quotes.ts";
 import {
@@ -11,7 +12,7 @@ import {
 } from "../../source/sources.ts";
 import { NO_SOURCE } from "../text/no_source.ts";
 import { quoteRows } from "./quote_rows.ts";
-import { spaced, type Style } from "./style.ts";
+import { sentenceRows, spaced, type Style } from "./style.ts";
 
 const MAY_DIFFER =
   "A script started the program, so this file may have changed since its build.";
@@ -21,7 +22,7 @@ const MAY_DIFFER =
  * quote comes last, where the reader starts to scroll up.
  */
 export function sourceRows(
-  { places, functions }: Pick<Story, "places" | "functions">,
+  { places, functions, margin }: Pick<Story, "places" | "functions" | "margin">,
   sources: Sources,
   style: Style,
 ): string[] {
@@ -29,10 +30,16 @@ export function sourceRows(
   const nameOf = createPathNamer([...marks, ...functions], sources, style);
   const quotes = chooseQuotes(marks, functions, {
     shortNames: sources.shortNames,
+    margin,
     sourceAt: (place) => findQuotableSource(sources, place),
   });
+  const marginWidth = countWidth(quotes);
   const paragraphs = quotes.toReversed()
-    .map((quote) => quoteRows(quote, nameOf(quote.place), style));
+    .map((quote) => quoteRows(quote, nameOf(quote.place), style, marginWidth));
+  if (margin && marginWidth > 0) {
+    const legend = sentenceRows(`  ${legendOf(margin)}`, style);
+    paragraphs.at(-1)?.push(...legend.map((row) => style.paint(row, "soft")));
+  }
   const quotesCode = quotes.some(({ lines }) => lines.length > 0);
   if (quotesCode) return spaced(paragraphs).slice(1);
 

@@ -15,18 +15,7 @@ export function verdictText(run: Diagnosed, style: Style): string[] {
   return [
     ...layOutOpening(listOpeningLines(run), endingOf(run), style.isVerbose),
     ...storyLines(run, style),
-    ...secondVerdict(run),
   ];
-}
-
-/**
- * Returns the verdict of the second run, if the story describes that run, and its
- * numbers differ from those of the opening.
- */
-export function secondVerdict({ diagnosis }: Diagnosed): string[] {
-  const { repeatHeadline, isComplete } = diagnosis.story;
-  if (repeatHeadline === undefined || isComplete) return [];
-  return [`${repeatHeadline.line} (in a second run).`];
 }
 
 /** Returns the lines after the opening. Blank lines separate their parts. */

@@ -3,7 +3,7 @@ import { endingOf } from "../../diagnosis/analysis/ending.ts";
 import { findReservation } from "../../diagnosis/analysis/reservations.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { layOutOpening, listOpeningLines } from "../story/opening.ts";
-import { secondVerdict, storyLines } from "../story/story.ts";
+import { storyLines } from "../story/story.ts";
 import { BRIEF } from "../story/style.ts";
 import {
   type CommandResult,
@@ -50,10 +50,7 @@ export function resultText(
   const opening = layOutOpening(lines, ending, isVerbose, sameErrorAs);
   if (opening.length === 0) return [];
   const story = shown.kind === "run"
-    ? [
-      ...storyLines(shown.json, { ...BRIEF, isVerbose, sameErrorAs }),
-      ...secondVerdict(shown.json),
-    ]
+    ? storyLines(shown.json, { ...BRIEF, isVerbose, sameErrorAs })
     : [];
   const preface = searchOf(shown)?.preface ?? [];
   return [...preface, ...opening, ...story];
@@ -64,7 +61,7 @@ export function problemOf(result: CommandResult): string {
   const shown = verdictOf(result);
   if (shown.kind !== "run") return shown.summary;
   const { story } = shown.json.diagnosis;
-  const { heading, rest, error } = story.repeatHeadline ?? story.headline;
+  const { heading, rest, error } = story.headline;
   return [heading, rest, error].filter(Boolean).join(" ");
 }
 

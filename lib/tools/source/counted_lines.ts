@@ -1,0 +1,53 @@
+/** Adds line counts to quoted code, and puts them into words for the terminal and the report. */
+import { formatSeconds } from "../../testing/causes/phrases.ts";
+import { formatThousands } from "../../util/format_thousands.ts";
+import type { FileMargin, Margin } from "../diagnosis/analysis/source_lines.ts";
+import type { Quote, QuotedLine } from "./quote.ts";
+
+/**
+ * Shows a count wherever it changes. The lines that are left out of a quote
+ * don't matter for that, so a line without a count ran as often as the one above.
+ */
+export function withCounts(
+  lines: readonly QuotedLine[],
+  margin: FileMargin | undefined,
+): QuotedLine[] {
+  let above: number | undefined;
+  return lines.map((line) => {
+    const count = margin?.counts[line.at];
+    if (count === undefined) return line;
+    const isNew = count !== above;
+    above = count;
+    const lastMs = margin?.lastMs[line.at];
+    return {
+      ...line,
+      count: isNew ? count : undefined,
+      lastRun: lastMs === undefined
+        ? undefined
+        : describeLastRun(count, lastMs),
+    };
+  });
+}
+
+function describeLastRun(count: number, lastMs: number): string {
+  if (lastMs < 0) return "ran only before the first request";
+  const verb = count === 1 ? "ran once," : "last ran";
+  return `${verb} at ${formatSeconds(lastMs)}`;
+}
+
+/** Returns the text of a line's count, such as "1,200×". It is empty if the line shows none. */
+export function countText({ count }: Pick<QuotedLine, "count">): string {
+  return count === undefined ? "" : `${formatThousands(count)}×`;
+}
+
+/** Returns the length of the longest count in some quotes, or 0 if they have none. */
+export function countWidth(quotes: readonly Quote[]): number {
+  return quotes.flatMap(({ lines }) => lines)
+    .reduce((width, line) => Math.max(width, countText(line).length), 0);
+}
+
+/** Says whose counts the margin shows. */
+export function legendOf({ node, isSinceRestart }: Margin): string {
+  const since = isSinceRestart ? " since its last restart" : "";
+  return `The counts say how often ${node} ran each line${since}. They appear where they change.`;
+}

@@ -1,0 +1,85 @@
+/**
+ * Finds the code that handles a type of message by its counts: in each node, it
+ * has run once for each such message, and at the times of those messages. That
+ * works however the program dispatches its messages.
+ */
+import {
+  isClient,
+  type TracedMessage,
+} from "../../testing/causes/messages/message.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
+import { REACTION_MS } from "../../testing/causes/messages/timing.ts";
+import { groupBy } from "../../util/group_by.ts";
+import type { LineCount } from "../languages/shared/observer.ts";
+import type { Place } from "../languages/shared/place.ts";
+import type { ProcessCounts, RunCounts } from "./run_counts.ts";
+
+/** The messages of one type that have reached a node, and the node's counts. */
+interface Inputs {
+  counts: ProcessCounts;
+  /** The times of all arrivals in order, including those of duplicates. */
+  arrivedMs: readonly number[];
+  /** The number of arrivals that the node has had time to handle. */
+  settled: number;
+}
+
+/** Returns the lines that ran once for each message like `message`, in the order of their files. */
+export function findLinesRunFor(
+  message: TracedMessage,
+  table: MessageTable,
+  counts: RunCounts,
+): Place[] {
+  // All code of the set-up runs once, and at nearly the same time.
+  if (message.sentMs < 0) return [];
+  const nodes = listInputs(message, table, counts);
+  // Unless a node has got such a message, all unused code would fit.
+  const sample = nodes.find(({ settled }) => settled > 0);
+  if (sample === undefined) return [];
+  return [...sample.counts].flatMap(([file, lines]) =>
+    [...lines.keys()]
+      .filter((line) =>
+        nodes.every((node) => fits(node.counts.get(file)?.get(line), node))
+      )
+      .map((line) => ({ file, line }))
+  );
+}
+
+/** Lists the nodes that have counts for the whole run. A restart resets the counts. */
+function listInputs(
+  { src, body }: TracedMessage,
+  { messages }: MessageTable,
+  { byProcess }: RunCounts,
+): Inputs[] {
+  const similar = messages.filter((other) =>
+    other.body.type === body.type && other.arrivals > 0 &&
+    isClient(other.src) === isClient(src)
+  );
+  const byNode = groupBy(similar, ({ dest }) => dest);
+  const settledUntilMs = (messages.at(-1)?.sentMs ?? 0) - REACTION_MS;
+  const starts = groupBy([...byProcess], ([{ node }]) => node);
+  return [...starts].flatMap(([node, [[, counts], restart]]) => {
+    if (restart) return [];
+    const received = byNode.get(node) ?? [];
+    const arrivedMs = received
+      .flatMap(({ arrivedMs, againMs = [] }) => [arrivedMs, ...againMs])
+      .sort((a, b) => a - b);
+    const unsettled = received.filter(({ arrivedMs, reply }) =>
+      reply === undefined && arrivedMs > settledUntilMs
+    );
+    return { counts, arrivedMs, settled: arrivedMs.length - unsettled.length };
+  });
+}
+
+/** Whether a line ran once for each of a node's inputs, starting with the first. */
+function fits(
+  line: LineCount | undefined,
+  { arrivedMs, settled }: Inputs,
+): boolean {
+  const { count = 0, firstMs } = line ?? {};
+  if (count < settled || count > arrivedMs.length) return false;
+  const [firstArrivalMs] = arrivedMs;
+  if (count === 0 || firstArrivalMs === undefined) return true;
+  // Much other code runs once, too, so only its time can tell it apart.
+  if (firstMs === undefined) return count > 1;
+  return firstMs >= 0 && Math.abs(firstMs - firstArrivalMs) <= REACTION_MS;
+}

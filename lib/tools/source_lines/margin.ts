@@ -1,0 +1,158 @@
+/**
+ * Prepares the margin of the quoted code: how often the failed node ran each
+ * line, and when it last ran those lines whose time is worth reading.
+ */
+import {
+  isInternal,
+  type TracedMessage,
+} from "../../testing/causes/messages/message.ts";
+import { REACTION_MS } from "../../testing/causes/messages/timing.ts";
+import { groupBy } from "../../util/group_by.ts";
+import {
+  type FileMargin,
+  lookUpSenderStack,
+  type Margin,
+  type Senders,
+} from "../diagnosis/analysis/source_lines.ts";
+import type { LineCount } from "../languages/shared/observer.ts";
+import { isWithin } from "../source/span.ts";
+import { lastProcess } from "./observed_run.ts";
+import { keyOf } from "./place_key.ts";
+import type { Repeat } from "./places.ts";
+import type { FileSpan, RunCounts } from "./run_counts.ts";
+import type { SourceFiles } from "./source_files.ts";
+import { hasStopped, type Series, TIMER_GAPS } from "./stopped.ts";
+
+/**
+ * Code outside of timers and threads ran regularly if it ran at least `count`
+ * times. Requests come at random, so it has stopped only after many `gaps`.
+ */
+const REGULAR = { count: 5, gaps: 10 };
+
+/** The facts about a program's code that decide which times are shown. */
+export interface MarginContext {
+  counts: RunCounts;
+  files: SourceFiles;
+  senders: Senders;
+  /** The code that runs in threads and timers. */
+  background: readonly FileSpan[];
+}
+
+/** A line that has run, and whose times are known. */
+interface TimedLine extends Series {
+  line: number;
+  /** Whether the line has sent a message that may have been too rare, or too late. */
+  isSender: boolean;
+}
+
+/** Returns the node whose counts explain a failure best. */
+export function failedNodeOf(
+  { symptoms, blame, involved, processes }: Repeat,
+): string | undefined {
+  return blame?.node ?? symptoms.silent ?? involved[0]?.node ??
+    processes[0]?.node;
+}
+
+/** Returns the margin of the failed node, unless that node has no counts. */
+export function createMargin(
+  run: Repeat,
+  context: MarginContext,
+): Margin | undefined {
+  const node = failedNodeOf(run) ?? "";
+  const process = lastProcess(run, node);
+  const counted = process && context.counts.byProcess.get(process);
+  if (!counted) return undefined;
+  const chooseTimes = createTimeChooser(run, node, context);
+  const files = [...counted].map(([file, byLine]): FileMargin => {
+    const { outline } = context.files(file).functions;
+    const lines = [...byLine.values()]
+      .filter(({ line }) => outline.hasCode(line))
+      .sort((a, b) => a.line - b.line);
+    const times = chooseTimes(file, lines);
+    return {
+      file,
+      counts: Object.fromEntries(lines.map(({ line, count }) => [line, count])),
+      lastMs: Object.fromEntries(
+        times.map(({ line, lastMs }) => [line, lastMs]),
+      ),
+    };
+  });
+  const isSinceRestart = run.processes.some((other) =>
+    other.node === node && other !== process
+  );
+  return { node, isSinceRestart, files };
+}
+
+/** Returns a function that chooses the lines of a file whose last run is shown. */
+function createTimeChooser(
+  run: Repeat,
+  node: string,
+  { counts, files, senders, background }: MarginContext,
+): (file: string, lines: readonly LineCount[]) => TimedLine[] {
+  const endMs = run.table.messages.at(-1)?.sentMs ?? 0;
+  const lastRequestMs =
+    run.history.findLast((entry) => entry.node === node && !entry.final)
+      ?.invokedAt ?? 0;
+  const sendingKeys = new Set(listSendingKeys(run, senders));
+
+  function isTelling(file: string, timed: TimedLine): boolean {
+    if (timed.isSender && timed.lastMs >= 0) return true;
+    const task = background.find((span) =>
+      span.file === file && isWithin(timed.line, span)
+    );
+    if (task === undefined) {
+      return timed.count >= REGULAR.count && timed.lastMs >= 0 &&
+        hasStopped(timed, lastRequestMs, REGULAR.gaps);
+    }
+    // The lines before the loop of a working task also end with the set-up.
+    if (timed.lastMs < 0) return counts.phaseOf(task) === "set-up";
+    return hasStopped(timed, endMs, TIMER_GAPS);
+  }
+
+  return (file, lines) => {
+    const telling = lines.flatMap(({ line, count, firstMs, lastMs }) => {
+      if (count === 0 || firstMs === undefined || lastMs === undefined) {
+        return [];
+      }
+      const isSender = sendingKeys.has(keyOf({ file, line }));
+      return { line, count, firstMs, lastMs, isSender };
+    }).filter((timed) => isTelling(file, timed));
+    const { functions } = files(file);
+    const byFunction = groupBy(
+      telling,
+      ({ line }) => functions.around(line).from,
+    );
+    return [...byFunction.values()].flatMap(withoutSameTimes);
+  };
+}
+
+/** Lists the lines that have sent to peers or services, if the failure may be a missing message. */
+function listSendingKeys(
+  { table, symptoms }: Repeat,
+  senders: Senders,
+): string[] {
+  if (!symptoms.isOmission || symptoms.isFlood) return [];
+  const stacks = new Set(
+    table.messages.filter(isCall).map(({ m }) => lookUpSenderStack(m, senders)),
+  );
+  return [...stacks].flatMap(([call]) => call ? keyOf(call) : []);
+}
+
+function isCall(message: TracedMessage): boolean {
+  return isInternal(message) && message.request === undefined;
+}
+
+/** Keeps one of a function's lines for each time: the first sender, or else the first line. */
+function withoutSameTimes(lines: readonly TimedLine[]): TimedLine[] {
+  const sendersFirst = lines.toSorted((a, b) =>
+    Number(b.isSender) - Number(a.isSender)
+  );
+  const kept: TimedLine[] = [];
+  for (const timed of sendersFirst) {
+    const isNew = kept.every(({ lastMs }) =>
+      Math.abs(lastMs - timed.lastMs) > REACTION_MS
+    );
+    if (isNew) kept.push(timed);
+  }
+  return kept;
+}

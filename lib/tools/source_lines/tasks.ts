@@ -1,0 +1,44 @@
+/**
+ * Finds the tasks in the text of a program. A task is code that runs in a
+ * thread, a goroutine or a timer, and so doesn't wait for a message.
+ */
+import { isWithin } from "../source/span.ts";
+import type { CodeLine, Part, ProgramText } from "./program_text.ts";
+import type { RunCounts } from "./run_counts.ts";
+
+/** Matches a line that starts a thread, a task or a timer. */
+const STARTS_TASK =
+  /^go |\b(Thread|Timer|create_task|ensure_future|call_later|spawn|setInterval|setTimeout|AfterFunc|every)\(/;
+/** Matches a line that waits for some time, or creates a timer to wait for. */
+const SLEEPS = /\b(sleep|tick|NewTicker|NewTimer)\(/i;
+
+/** Code that runs in the background. */
+export interface Task {
+  /** The function or the closure that runs. */
+  code: Part;
+  /** The line that starts the task, if that is outside of its code. */
+  start?: Part;
+}
+
+/** Returns the code that the program starts as tasks, and then the other functions that sleep. */
+export function findTasks(text: ProgramText, counts: RunCounts): Task[] {
+  const started = text.linesMatching(STARTS_TASK)
+    .flatMap((line) => findStarted(line, text));
+  const isInStarted = ({ file, line }: CodeLine) =>
+    started.some(({ code }) => code.file === file && isWithin(line, code));
+  const sleeping = text.linesMatching(SLEEPS)
+    .filter((line) => !isInStarted(line))
+    .flatMap((line) => text.functionAt(line) ?? [])
+    // Such a function has only created the timer of a task.
+    .filter((code) => counts.phaseOf(code) !== "set-up")
+    .map((code) => ({ code }));
+  return [...started, ...sleeping];
+}
+
+/** Returns the closure that a line opens, or else the functions that it names. */
+function findStarted(line: CodeLine, text: ProgramText): Task[] {
+  const statement = text.statementAt(line);
+  if (text.opensClosure(line)) return [{ code: statement }];
+  const start = { ...statement, isPartial: true };
+  return text.calleesOf(statement).map((code) => ({ code, start }));
+}
