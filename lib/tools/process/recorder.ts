@@ -10,6 +10,7 @@ import {
   MAX_RECORDED,
   type Memory,
   type MemoryReader,
+  type Registers,
   type Report,
   type Stack,
   type Writer,
@@ -25,6 +26,7 @@ export class Recorder {
   /** The index of each stack, by its addresses. */
   readonly #indices = new Map<string, number>();
   readonly #writes: [stack: number, text: string][] = [];
+  #exit: Stack | undefined;
   #characters = 0;
 
   private constructor(reader: MemoryReader, runtime: string, program: string) {
@@ -75,6 +77,14 @@ export class Recorder {
     this.#writes.pop();
   }
 
+  /** Records the calls with which the program ends itself. */
+  addExit(thread?: Registers): void {
+    const stack = this.#reader.unwindExit(thread).flatMap(
+      this.#reader.placesAt,
+    );
+    if (stack.length > 0) this.#exit = stack;
+  }
+
   /** Records that the program has run at a time of the test, in µs. */
   sample(us: number): void {
     this.#sampler.sample(us / 1000);
@@ -93,6 +103,7 @@ export class Recorder {
         writes: this.#writes,
         files: this.#reader.files(),
         counts: this.#sampler.counts(),
+        exit: this.#exit,
         unreleased: this.#reader.unreleased(),
       };
       writeFileSync(path, JSON.stringify(report));

@@ -106,6 +106,34 @@ posixTest(
 );
 
 posixTest(
+  "build: counters are added unless the program is measured, debugged or probed",
+  async () => {
+    using _computer = fakeComputer();
+    using _cache = withVariables({ XDG_CACHE_HOME: folderWith() });
+    const compiler = {
+      build({ output, countsLines }: BuildOrder) {
+        writeFileSync(output, `${countsLines}`);
+        return Promise.resolve("cc");
+      },
+    };
+    const source = { compiler } as unknown as Source;
+    const counts = async (purpose: Purpose, isProbed = false) =>
+      readFileSync(
+        await build(source, purpose, () => {}, { isProbed }),
+        "utf8",
+      );
+    for (
+      const purpose of ["virtual-time", "search", "lines", "counts"] as const
+    ) {
+      assertEquals(await counts(purpose), "true");
+    }
+    assertEquals(await counts("real-time"), "false");
+    assertEquals(await counts("debugger"), "false");
+    assertEquals(await counts("virtual-time", true), "false");
+  },
+);
+
+posixTest(
   "build: source that fails as WebAssembly is built natively, except for lines",
   async () => {
     using _ = withoutTracer();

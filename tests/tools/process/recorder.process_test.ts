@@ -11,6 +11,7 @@ import { folderWith } from "../../support/languages/fakes.ts";
 
 const reader: MemoryReader = {
   unwind: (writer) => "args" in writer ? [...writer.args] : [],
+  unwindExit: (thread) => thread ? [thread.instruction] : [],
   placesAt: (line) => [{ file: "main.go", line }],
   files: () => ["main.go"],
   counters: () => [{
@@ -40,6 +41,8 @@ test("a recorder stores each stack once, and none for a line break that ends a w
     recorder.add({ args: [line] }, text);
   }
   recorder.undo();
+  recorder.addExit({ instruction: 9, stack: 0 });
+  recorder.addExit();
   recorder.add({ args: [1] }, "x".repeat(100_000_000));
   recorder.save(join(folder, "missing", "report"), 1500);
   recorder.save(join(folder, "report"), 2500);
@@ -56,6 +59,7 @@ test("a recorder stores each stack once, and none for a line break that ends a w
       file: "main.go",
       lines: [{ line: 1, count: 2, firstMs: 1.5, lastMs: 1.5 }],
     }],
+    exit: [{ file: "main.go", line: 9 }],
     unreleased: [],
   });
 });

@@ -74,22 +74,15 @@ posixTest(
 );
 
 posixTest(
-  "a wait for a lock needs the source, and a new build of it",
+  "a wait for a lock needs the source",
   async () => {
-    const folder = folderWith(PROGRAMS);
-    const lackWith = async (source: FailedRun["source"]) => {
-      const failed = {
-        first: { symptoms: { waitsForLock: true }, result: { rejections: [] } },
-        options: { bin: join(folder, "python3") },
-        source,
-        build: () => Promise.reject(new Error("a build has started")),
-      } as unknown as FailedRun;
-      const { lines } = await findLines(failed, new AbortController().signal);
-      return [lines.lack, lines.isRealTime];
-    };
-    assertEquals(await lackWith(undefined), [{ kind: "source" }, undefined]);
-    assertEquals(await lackWith(sourceIn(folder, go.compiler!)), [
-      { kind: "error", reason: "a build has started" },
+    const failed = {
+      first: { symptoms: { waitsForLock: true }, result: { rejections: [] } },
+      options: { bin: join(folderWith(PROGRAMS), "python3") },
+    } as unknown as FailedRun;
+    const { lines } = await findLines(failed, new AbortController().signal);
+    assertEquals([lines.lack, lines.isRealTime], [
+      { kind: "source" },
       undefined,
     ]);
   },

@@ -1,5 +1,6 @@
 /** Repeats that don't show the lines of a failure, and the reasons that users get. */
-import { join } from "node:path";
+import { writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { testOn } from "../../support/report/test_on.ts";
 import { withLines } from "../../support/report/reports.ts";
 import { endedRun } from "../../support/verdict_lines.ts";
@@ -12,6 +13,9 @@ import {
   lackAfter,
   repeatInRealTime,
 } from "../../../lib/tools/source_lines/repeat.ts";
+import { findLines } from "../../../lib/tools/source_lines/find_lines.ts";
+import { compiler } from "../../../lib/tools/languages/go/build.ts";
+import { sourceIn } from "../../support/languages/fakes.ts";
 import type { ObservedProcess } from "../../../lib/tools/source_lines/observed_run.ts";
 import { testCommand } from "../../support/test_command.ts";
 import { inFolder } from "../../support/commands/folder.ts";
@@ -78,6 +82,64 @@ for (const [elapsedMs, repeats, reason] of CASES) {
       assertEquals(played, repeats.length);
     }));
 }
+
+/** Returns the builds and the repeats with which Gyre looks for the lines of a Go program, which all pass. */
+async function stepsFor(
+  {
+    hasCounters = false,
+    waitsForLock = false,
+    error = undefined as Error | undefined,
+  },
+): Promise<string[]> {
+  const steps: string[] = [];
+  await inFolder({ built: "" }, async (folder) => {
+    const bin = join(folder, "first");
+    const mark = hasCounters ? "\xffGyre's counters" : "";
+    // WebAssembly has virtual time on every system.
+    writeFileSync(bin, `\0asm${mark}`, "latin1");
+    const { result, options } = failedTest();
+    const ended = endedRun(result, options);
+    const first = examine(ended) as Failed;
+    await findLines({
+      ended,
+      first: { ...first, symptoms: { ...first.symptoms, waitsForLock } },
+      options: { ...options, bin, pace: undefined },
+      source: sourceIn(folder, compiler),
+      build(_source, purpose) {
+        steps.push(`build ${purpose}`);
+        return error
+          ? Promise.reject(error)
+          : Promise.resolve(join(folder, "built"));
+      },
+      play({ bin }) {
+        steps.push(`play ${basename(bin)}`);
+        return Promise.resolve(REPEATS.valid);
+      },
+    }, new AbortController().signal);
+  });
+  return steps;
+}
+
+test("repeat: a program with counters is repeated once, and only its locks need a new build", async () => {
+  assertEquals(await stepsFor({ hasCounters: true }), ["play first"]);
+  const [step] = await stepsFor({ hasCounters: true, waitsForLock: true });
+  assertEquals(step, "build lines");
+});
+
+test("repeat: if a new build doesn't show the failure, the first program is repeated, unless the user has interrupted", async () => {
+  assertEquals(await stepsFor({}), [
+    "build counts",
+    "play built",
+    "play first",
+  ]);
+  assertEquals(await stepsFor({ error: new Error() }), [
+    "build counts",
+    "play first",
+  ]);
+  assertEquals(await stepsFor({ error: new InterruptedBuild() }), [
+    "build counts",
+  ]);
+});
 
 test("repeat: one that misses a limit again doesn't pass because Gyre has lagged", () => {
   const reads = Array.from({ length: 25 }, (_, i) => (

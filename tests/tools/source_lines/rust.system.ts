@@ -1,8 +1,7 @@
-/** The lines of Rust programs. Counts are checked only where LLVM's tools match the compiler. */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+/** The lines of Rust programs. */
+import { assert, assertEquals } from "@std/assert";
 import { pathsIn } from "../../../lib/tools/languages/shared/folders.ts";
 import { byForm } from "../../support/form.ts";
-import { outcome } from "../../support/outcome.ts";
 import { Project } from "../../support/source_project.ts";
 import {
   assertTrueSenders,
@@ -16,24 +15,13 @@ const SOURCE = nodeFile("node.rs");
 const FILES = { "node.rs": SOURCE };
 const STUCK = "test 3a --virtual-time --seed 1 --time-limit 2 --bin node.rs --";
 const ignore = byForm(true, false);
-const HAS_TOOLS = (await outcome([
-  "sh",
-  "-c",
-  `v=$(rustc -vV | sed -n 's/^LLVM version: \\([0-9]*\\).*/\\1/p')
-  test -x "$(rustc --print=target-libdir)/../bin/llvm-cov" || llvm-cov-$v --version || llvm-cov --version | grep "version $v"`,
-])).code === 0;
 
 async function assertLostValue(project: Project) {
   const { sent: [lost], neverRan, lack } = linesOf(project);
   assertEquals(lost?.role, "lost");
   assert(marked(SOURCE, "forward").includes(lost!.stack[0]!.line!));
-  if (HAS_TOOLS || neverRan.length > 0) {
-    assertEquals(neverRan.map(({ line }) => line), marked(SOURCE, "never"));
-    assertEquals(lack, undefined);
-  } else {
-    const { text } = JSON.parse(project.read("store/latest/results.json"));
-    assertStringIncludes(text.join(), "rustup component add llvm-tools");
-  }
+  assertEquals(neverRan.map(({ line }) => line), marked(SOURCE, "never"));
+  assertEquals(lack, undefined);
   assertEquals(
     pathsIn(project.folder, { recursive: true }).filter((path) =>
       path.endsWith(".profraw")
@@ -91,7 +79,7 @@ Deno.test(
     using project = new Project(FILES);
     await project.gyre(`${LOSSY} --bin node.rs -- queue`);
     const { sent, lack } = linesOf(project);
-    assertEquals([sent, lack?.kind], [[], HAS_TOOLS ? undefined : "tool"]);
+    assertEquals([sent, lack], [[], undefined]);
   },
 );
 

@@ -160,6 +160,14 @@ export class LineTable {
     return [...frames, this.#frame(record, codeOffset, record + FUNCTION.name)];
   }
 
+  /** Returns the address at which a function starts. */
+  addressOf(symbol: string): number | undefined {
+    const index = this.#records().findIndex((record) =>
+      this.#text(MODULE.names, record + FUNCTION.name) === symbol
+    );
+    return index === -1 ? undefined : this.#startOf(index);
+  }
+
   /**
    * Returns the files of the user's packages. A file whose functions are all
    * inlined has no record, so the files are taken from the table of files, by
@@ -203,9 +211,7 @@ export class LineTable {
   #functionAt(
     address: number,
   ): { record: number; codeOffset: number } | undefined {
-    const offsetIn = (index: number) =>
-      address - this.#word(MODULE.text) -
-      this.#int(this.#entry(index)) * this.#scale;
+    const offsetIn = (index: number) => address - this.#startOf(index);
     let [low, high] = [0, this.#count];
     if (offsetIn(low) < 0 || address >= this.#word(MODULE.lastPc)) {
       return undefined;
@@ -280,6 +286,11 @@ export class LineTable {
       coveredBytes += readVarint();
     }
     return value;
+  }
+
+  #startOf(index: number): number {
+    return this.#word(MODULE.text) +
+      this.#int(this.#entry(index)) * this.#scale;
   }
 
   /** Returns the offset of an entry in the function table. */

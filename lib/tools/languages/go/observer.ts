@@ -3,17 +3,29 @@
  * Gyre uses them to find the source lines of a failure. Observing from outside
  * has the advantage that the repeated run behaves exactly like the failed one.
  */
+import { Buffer } from "node:buffer";
 import { memoized } from "../../../util/memoized.ts";
-import type { Memory, MemoryReader, Writer } from "../shared/observer.ts";
+import type {
+  Memory,
+  MemoryReader,
+  Registers,
+  Writer,
+} from "../shared/observer.ts";
 import type { Observer } from "../runtime.ts";
 import { findCounters, hasCounters } from "./counters.ts";
-import { readLineTable } from "./line_table.ts";
+import { findMarks, readImage } from "./image.ts";
+import { type LineTable, readLineTable } from "./line_table.ts";
 import { readUnreleased } from "./unreleased.ts";
 
 /** The largest number of frames that are read from a stack. */
 const MAX_DEPTH = 100;
 /** In WebAssembly, the arguments of a write lie at most this far below its result, in bytes. */
 const MAX_FRAME = 256;
+
+/** Every exit with a message ends in this function, while a panic doesn't. */
+const EXIT = "os.Exit";
+/** In WebAssembly, the addresses within a function differ only in this many bytes. */
+const BLOCK_BYTES = 2;
 
 const WORD_BYTES = 8;
 /** The offsets of two arguments of `fd_write` on Go's stack. */
@@ -36,6 +48,15 @@ function reader(memory: Memory): MemoryReader | undefined {
   });
   return {
     unwind: (writer) => unwind(memory, writer, frameSizeAt),
+    unwindExit(thread) {
+      const starts = thread ? [thread] : findCallsOfExit(memory, table);
+      const stacks = starts.map((start) => unwind(memory, start, frameSizeAt));
+      const isExit = (address: number) =>
+        table.framesAt(address).some(({ symbol }) => symbol === EXIT);
+      // A number that only looks like a return address has no callers.
+      return stacks.filter((addresses) => addresses.some(isExit))
+        .sort((a, b) => b.length - a.length)[0] ?? [];
+    },
     placesAt: (address) =>
       table.framesAt(address)
         .filter(({ isOwn }) => isOwn)
@@ -79,7 +100,7 @@ function unwind(
 function callerOfWrite(
   memory: Memory,
   [, buffers, , result]: readonly number[],
-): { instruction: number; stack: number } | undefined {
+): Registers | undefined {
   if (result === undefined) return undefined;
   const top = result - result % WORD_BYTES;
   for (let stack = top; stack > top - MAX_FRAME; stack -= WORD_BYTES) {
@@ -90,4 +111,19 @@ function callerOfWrite(
     }
   }
   return undefined;
+}
+
+/**
+ * Finds the frames that may be those of `os.Exit` in WebAssembly. The arguments
+ * of `proc_exit` don't lead to the stack, so the whole memory is searched for
+ * return addresses within that function.
+ */
+function findCallsOfExit(memory: Memory, table: LineTable): Registers[] {
+  const entry = table.addressOf(EXIT);
+  if (entry === undefined) return [];
+  const pointer = Buffer.from(BigUint64Array.of(BigInt(entry)).buffer);
+  const marks = findMarks(readImage(memory), pointer.subarray(BLOCK_BYTES));
+  return [...marks].map((at) => memory.start + at - BLOCK_BYTES)
+    .filter((at) => at % WORD_BYTES === 0)
+    .map((at) => ({ instruction: memory.word(at), stack: at + WORD_BYTES }));
 }

@@ -29,6 +29,7 @@ const CRATE = "libgyre_std.rlib";
 const WRAPPER = "wrapper.sh";
 /** The linker redirects the calls of these functions to the observer. */
 const WRAPPED = [
+  "exit",
   "memcpy",
   "read",
   "write",

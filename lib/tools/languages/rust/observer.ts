@@ -1,21 +1,25 @@
 /**
  * Turns the log of the Rust observer into a report. The observer, in
  * `embedded/observer.rs`, runs inside a node. It logs a binary entry with a
- * stack of addresses for each write to stdout, and for each thread at the end
- * of the run.
+ * stack of addresses for each write to stdout, for a call of `exit`, and for
+ * each thread at the end of the run.
  */
 import { Buffer } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
+import { orElse } from "../../../util/or_else.ts";
 import type { Frame, Observer, ProbedProgram } from "../runtime.ts";
+import { Elf } from "../shared/elf.ts";
 import { framesAt } from "../shared/native_frames.ts";
 import type { Report, Stack } from "../shared/observer.ts";
-import { countsOf } from "./counts.ts";
+import { countLines } from "./counts.ts";
+import { type MappedFunction, readCoverageMap } from "./coverage_map.ts";
 import {
   findRunningStack,
   findSendingStack,
   findWaitingStacks,
   FUNCTION_START,
+  ownCalls,
   type Thread,
 } from "./stacks.ts";
 
@@ -25,13 +29,13 @@ const KINDS = [
   "thread",
   "blocked",
   "blocked-reader",
-  "profile",
+  "counters",
   "copy",
+  "exit",
 ] as const;
 /** The offsets in an entry. Its addresses are followed by its data. */
 const OFFSETS = { kind: 0, addressCount: 4, dataBytes: 8, addresses: 12 };
 const ADDRESS_BYTES = 4;
-const NEEDS_LLVM = "that needs llvm-tools (rustup component add llvm-tools)";
 /** Matches the function in which Tokio copies output for the thread that writes it. */
 const TOKIO_WRITE =
   /tokio::io::(stdout::Stdout|blocking::Blocking)\b.*poll_write/;
@@ -48,6 +52,8 @@ export interface Entry {
  * of a run share most addresses.
  */
 const frameCaches = new WeakMap<ProbedProgram, Map<number, Frame[]>>();
+/** The coverage map of each program, or `undefined` if it can't be read. */
+const coverageMaps = new WeakMap<ProbedProgram, MappedFunction[] | undefined>();
 
 /** The observer for Rust. */
 export const observer: Observer = {
@@ -69,15 +75,15 @@ async function translate(
     addresses.flatMap((address) => framesByAddress.get(address) ?? []);
   const threads = threadsIn(entries, framesOf);
   const running = findRunningStack(threads);
-  // The counts from the profile need each thread's unfinished calls. A running
-  // thread may stand between two source lines, which hides its call.
-  const profile = running
-    ? undefined
-    : entries.find(({ kind }) => kind === "profile");
+  const entryOf = (wanted: Entry["kind"]) =>
+    entries.find(({ kind }) => kind === wanted);
+  // The counts need each thread's unfinished calls. A running thread may stand
+  // between two source lines, which hides its call.
+  const counters = running ? undefined : entryOf("counters");
+  const functions = counters && coverageMapOf(program);
   const unfinished = threads.flatMap(({ frames }) => frames);
-  const counts = profile
-    ? await countsOf(program, profile.data, `${path}.profile`, unfinished)
-    : undefined;
+  const counts = functions && countLines(functions, counters.data, unfinished);
+  const exit = entryOf("exit");
   return {
     runtime: "Rust",
     builtMs: statSync(program.bin).mtimeMs,
@@ -85,8 +91,13 @@ async function translate(
     waiting: findWaitingStacks(threads),
     running,
     counts,
-    needsTool: profile && !counts ? NEEDS_LLVM : undefined,
+    exit: exit && ownCalls(framesOf(exit)),
   };
+}
+
+function coverageMapOf(program: ProbedProgram): MappedFunction[] | undefined {
+  const read = () => readCoverageMap(new Elf(readFileSync(program.bin)));
+  return getOrInsert(coverageMaps, program, () => orElse(read, undefined));
 }
 
 /**

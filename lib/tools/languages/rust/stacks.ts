@@ -152,7 +152,7 @@ function isOwn(frame: Frame): frame is Frame & { file: string } {
 }
 
 /** Returns the user's calls, innermost first, up to Tokio's executor. */
-function ownCalls(frames: readonly Frame[]): OwnCall[] {
+export function ownCalls(frames: readonly Frame[]): OwnCall[] {
   const end = frames.findIndex(({ file = "" }) => EXECUTOR.test(file));
   return frames.slice(0, end === -1 ? undefined : end).filter(isOwn)
     .map(({ file, line, name }) => ({

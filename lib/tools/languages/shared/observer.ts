@@ -112,10 +112,14 @@ export interface Memory {
   word(address: number): number;
 }
 
+/** The registers from which a stack is read. */
+export interface Registers {
+  instruction: number;
+  stack: number;
+}
+
 /** A thread at a write: its registers, or in WebAssembly the arguments of `fd_write`. */
-export type Writer = { instruction: number; stack: number } | {
-  args: readonly number[];
-};
+export type Writer = Registers | { args: readonly number[] };
 
 /** A block of line counters in a program's memory. */
 export interface Counters {
@@ -129,6 +133,13 @@ export interface Counters {
 export interface MemoryReader {
   /** Returns the addresses of a thread's calls, innermost first. */
   unwind(writer: Writer): number[];
+  /**
+   * Like `unwind`, for the thread that ends the program. There are no addresses
+   * after a crash.
+   *
+   * @param thread It is missing in WebAssembly.
+   */
+  unwindExit(thread?: Registers): number[];
   /**
    * Returns the user's calls at an address. With inlining, there may be
    * several.

@@ -6,7 +6,7 @@
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
-import type { Memory } from "../../languages/shared/observer.ts";
+import type { Memory, Registers } from "../../languages/shared/observer.ts";
 import type { NodeClock } from "../node_clock.ts";
 import { Recorder } from "../recorder.ts";
 import { awaitRoom } from "./calls/transfers.ts";
@@ -59,7 +59,7 @@ export class Observation {
     thread.loadRegisters();
     const call = thread.get(REGISTERS.call);
     // A process may exit before the test ends, as Go does after a deadlock.
-    if (call === SYSCALL.exit_group) this.#save(pid);
+    if (call === SYSCALL.exit_group) this.#recordExit(thread);
     if (!writesStdout(thread)) return false;
     this.#recordWrite(thread);
     return true;
@@ -69,13 +69,18 @@ export class Observation {
   #recordWrite(thread: Thread): void {
     const recorder = this.#recorderOf(thread.process.pid);
     if (recorder === undefined) return;
-    const writer = {
-      instruction: thread.get(REGISTERS.instruction),
-      stack: thread.get(REGISTERS.stack),
-    };
     const address = thread.long(1);
     const length = thread.long(2);
-    recorder.add(writer, bytesAt(thread, address, length).toString());
+    recorder.add(
+      registersOf(thread),
+      bytesAt(thread, address, length).toString(),
+    );
+  }
+
+  #recordExit(thread: Thread): void {
+    const { pid } = thread.process;
+    this.#recorderOf(pid)?.addExit(registersOf(thread));
+    this.#save(pid);
   }
 
   /**
@@ -108,13 +113,21 @@ export class Observation {
     if (this.#hasEnded) return;
     const path = join(this.#folder, `${pid}.json`);
     this.#recorders.get(pid)?.save(path, this.#clock.sliceUs);
-    this.#recorders.delete(pid);
+    // A new recorder would replace the report.
+    this.#recorders.set(pid, undefined);
   }
 }
 
 /** Whether a thread was interrupted in a write to a full stdout. */
 function wasBlockedOnStdout(thread: Thread): boolean {
   return awaitRoom(thread) !== undefined && thread.int(0) === STDOUT;
+}
+
+function registersOf(thread: Thread): Registers {
+  return {
+    instruction: thread.get(REGISTERS.instruction),
+    stack: thread.get(REGISTERS.stack),
+  };
 }
 
 function openRecorder(pid: number): Recorder | undefined {

@@ -15,7 +15,7 @@ const STDOUT = 1;
 const IOVEC = { bytes: 8, address: 0, length: 4 };
 
 /**
- * Replaces `fd_write` among a program's system calls. Returns a function that
+ * Replaces `fd_write` and `proc_exit` among a program's system calls. Returns a function that
  * writes the report.
  */
 export function observe(
@@ -26,7 +26,7 @@ export function observe(
 ): () => void {
   const runtime = runtimeOf(programFile(path, () => readFileSync(path)));
   const write = callNamed(calls, "fd_write");
-  // The program has no memory yet, so this waits for the first write or pause.
+  // The program has no memory yet, so this waits for the first write, pause or exit.
   let started: { memory: Memory; recorder: Recorder | undefined } | undefined;
   const start = () => {
     const memory = memoryOf(system);
@@ -47,6 +47,11 @@ export function observe(
     }
     return write(...args);
   };
+  const exit = callNamed(calls, "proc_exit");
+  calls["proc_exit"] = (code: number) => {
+    (started ??= start()).recorder?.addExit();
+    return exit(code);
+  };
   return () => {
     scheduler.onPause = undefined;
     started?.recorder?.save(join(reports, "module.json"), sliceUs());
@@ -58,7 +63,9 @@ function memoryOf(system: WASI): Memory {
   const bytes = () => system.inst.exports.memory.buffer;
   return {
     start: 0,
-    end: bytes().byteLength,
+    get end(): number {
+      return bytes().byteLength;
+    },
     read: (address, length) =>
       Buffer.from(bytes().slice(address, address + length)),
     word: (address) =>

@@ -4,6 +4,7 @@ import { Buffer } from "node:buffer";
 import { findCounters } from "../../../../lib/tools/languages/go/counters.ts";
 import { readLineTable } from "../../../../lib/tools/languages/go/line_table.ts";
 import { observer } from "../../../../lib/tools/languages/go/observer.ts";
+import type { Registers } from "../../../../lib/tools/languages/shared/observer.ts";
 import {
   ints,
   layOut,
@@ -25,12 +26,16 @@ const AT = {
   functions: 1024,
   stack: 4096,
 };
-const NAMES = "\0main.send\0main.inner\0fmt.Print\0runtime.goexit\0";
+const NAMES = "\0main.send\0main.inner\0fmt.Print\0runtime.goexit\0os.Exit\0";
 const FILES =
   "/p/main.go\0/go/src/fmt/print.go\0/go/src/runtime/asm.s\0/p/inlined.go\0/q/other.go\0";
 
-/** Lays out 100 functions of 32 bytes: fmt.Print, runtime.goexit, and copies of main.send, which inlines main.inner from byte 8 to 16. */
-function memoryWith(parts: Record<number, Buffer> = {}, scale = 1) {
+/** Lays out 100 functions of 32 bytes: `first`, runtime.goexit, and copies of main.send, which inlines main.inner from byte 8 to 16. */
+function memoryWith(
+  parts: Record<number, Buffer> = {},
+  scale = 1,
+  first = "fmt.Print",
+) {
   const values = [0];
   /** Encodes the changes of a value, each with its length. */
   const table = (...entries: number[][]) => {
@@ -59,7 +64,7 @@ function memoryWith(parts: Record<number, Buffer> = {}, scale = 1) {
       44: ints(0, 0, inlined, -1, -1, -1, inlined ? 0 : -1),
     });
   const records = Buffer.concat([
-    record("fmt.Print", 1, 8, 0),
+    record(first, 1, 8, 0),
     record("runtime.goexit", 2, 0, 0),
     record("main.send", 0, 16, table([0, 8], [1, 8], [-1, 16])),
   ]);
@@ -154,6 +159,22 @@ Deno.test("Go: a stack is unwound up to goexit, from registers or from the argum
     memoryWith({ [AT.stack]: longs(...new Array(400).fill(TEXT + 1)) }),
   )!;
   assertEquals(endless.unwind({ instruction: TEXT + 1, stack }).length, 100);
+});
+
+Deno.test("Go: an exit has a stack only if it goes through os.Exit, which WebAssembly's memory is searched for", () => {
+  const stack = START + AT.stack;
+  const exitIn = (first: string, scale: number, thread?: Registers) => {
+    const send = TEXT + 64 * scale;
+    const words = longs(TEXT + 2, 0, 0, 0, TEXT + 1, 0, send + 4);
+    const memory = memoryWith({ [AT.stack - 40]: words }, scale, first);
+    return observer.reader!(memory)!.unwindExit(thread)
+      .map((address) => address - TEXT);
+  };
+  const thread = { instruction: TEXT + 1, stack };
+  assertEquals(exitIn("os.Exit", 1, thread), [0, 64 + 3]);
+  assertEquals(exitIn("fmt.Print", 1, thread), []);
+  assertEquals(exitIn("os.Exit", 1 << 16), [0, (64 << 16) + 3]);
+  assertEquals(exitIn("fmt.Print", 1 << 16), []);
 });
 
 Deno.test("Go: a record of counters has their lines, and is unreadable once its mark is gone", () => {

@@ -281,6 +281,7 @@ posixTest(
       "rustc -O --edition=2021 --crate-type=rlib -o CACHE/libgyre_std.rlib CACHE/gyre_std.rs",
     ]);
     assertEquals(command.match(/(?<=-Clink-arg=-Wl,--wrap=)\w*/g)?.slice(), [
+      "exit",
       "memcpy",
       "read",
       "write",

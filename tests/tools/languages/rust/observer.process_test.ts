@@ -1,16 +1,10 @@
 /** The records, stacks and line counts of Rust's observer. */
 import { assertEquals, assertRejects } from "@std/assert";
-import { match } from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import type { Frame } from "../../../../lib/tools/languages/runtime.ts";
-import { compiler } from "../../../../lib/tools/languages/rust/build.ts";
-import {
-  type CountedFunction,
-  countLines,
-  countsOf,
-  scramble,
-} from "../../../../lib/tools/languages/rust/counts.ts";
+import { countLines } from "../../../../lib/tools/languages/rust/counts.ts";
+import type { MappedFunction } from "../../../../lib/tools/languages/rust/coverage_map.ts";
 import {
   type Entry,
   observer,
@@ -24,11 +18,10 @@ import {
   findWaitingStacks,
 } from "../../../../lib/tools/languages/rust/stacks.ts";
 import {
-  fakeTools,
   folderWith,
   ints,
+  longs,
   posixTest,
-  sourceIn,
 } from "../../../support/languages/fakes.ts";
 
 const own = (name: string, line = 1, file = "/p/a.rs"): Frame => ({
@@ -189,117 +182,82 @@ posixTest("Rust: a blocked thread is stuck unless it waits for work", () => {
   assertEquals(Object.entries(healthy).filter(([, is]) => is), []);
 });
 
-/** Returns a function with a region for each line from 2 on. */
-function counted(counts: number[], file = "/p/a.rs"): CountedFunction {
-  return {
-    filenames: [file],
-    regions: counts.map((count, i) => [i + 2, 1, i + 2, 3, count, 0]),
-  };
+/** The values of the counters 0 to 3. */
+const COUNTERS = longs(0, 1, 5, 5);
+
+/** A region's line, the counter that gives its count, and a counter to subtract. */
+type Row = [line: number, counter: number, subtracted?: number];
+
+function mapped(rows: Row[], file = "/p/a.rs", column = 1): MappedFunction {
+  const regions = rows.map(([line, counter, subtracted]) => {
+    const formula = new Map([[counter, 1]]);
+    if (subtracted !== undefined) formula.set(subtracted, -1);
+    return { line, column, lastLine: line, formula };
+  });
+  return { file, regions };
+}
+
+function countsOf(functions: MappedFunction[], ...calls: Frame[]): string {
+  return countLines(functions, COUNTERS, calls)
+    .flatMap(({ lines = [] }) => lines)
+    .map(({ line, count }) => `${line}: ${count}`).join(", ");
 }
 
 posixTest(
-  "Rust's counts: in a function with an unfinished call, only a certain 0 is missed",
+  "Rust's counts: in a function with an unfinished call, only a certain 0 is reported",
   () => {
-    const missed = (...calls: Frame[]) =>
-      countLines(
-        [counted([1, 0, 0, 2 ** 63, 1])],
-        [counted([9, 0, 9, 9, 9])],
-        calls,
-      )[0]!.missed;
-    assertEquals(missed(own("f", 1), own("f", 7), own("f", 2, "/p/b.rs")), [
-      3,
-      4,
-    ]);
-    assertEquals(missed(own("f", 2)), [3, 5]);
-    assertEquals(missed(own("f", 2), own("f", 6)), [3]);
-    assertEquals(missed(own("f", 3)), []);
+    const functions = [mapped([[2, 2], [3, 0], [4, 2, 3], [6, 2, 1]])];
+    assertEquals(
+      countsOf(functions, own("f", 1), own("f", 7), own("f", 2, "/p/b.rs")),
+      "2: 5, 3: 0, 4: 0, 6: 4",
+    );
+    assertEquals(countsOf(functions, own("f", 2)), "3: 0");
+    assertEquals(countsOf(functions, own("f", 3)), "");
+    assertEquals(countsOf(functions, own("f", 5)), "");
   },
 );
 
 posixTest(
-  "Rust's counts: braces, openers, macros, signatures and libraries are never missed",
+  "Rust's counts: a thread in a closure leaves the counts of the function around it",
+  () => {
+    const functions = [mapped([[2, 1], [4, 1]]), mapped([[3, 2]])];
+    assertEquals(countsOf(functions, own("f", 3)), "2: 1, 4: 1");
+  },
+);
+
+posixTest(
+  "Rust's counts: a line has the highest count of its leftmost function, summed over all instances",
+  () => {
+    const instance = mapped([[2, 0], [2, 1]]);
+    const closure = mapped([[2, 2]], "/p/a.rs", 9);
+    assertEquals(countsOf([instance, closure, instance]), "2: 2");
+  },
+);
+
+posixTest(
+  "Rust's counts: braces, openers, macros, loops and libraries have none",
   () => {
     const source = [
-      "",
       "a();",
       "} else {",
+      "} else if b {",
       "select! {",
-      "fn f() {",
       "vec![];",
-      "b();",
-      "c()?;",
-      "d();",
-      "e();",
+      "A => { // note",
+      "'a: for b in c {",
+      "let d = {",
+      "let e = f {",
+      "g: u8,",
     ];
     const file = join(folderWith({ "a.rs": source.join("\n") }), "a.rs");
-    const other: CountedFunction = {
-      filenames: [file],
-      regions: [[7, 1, 7, 5, 1, 0], [8, 4, 8, 5, 0, 0], [1, 1, 1, 9, 0, 1], [
-        9,
-        5,
-        10,
-        1,
-        0,
-        0,
-      ]],
-    };
-    const functions = [
-      counted([0, 0, 0, 0, 0, 0], file),
-      other,
-      counted([0], "/rustc/a.rs"),
-      counted([0], "/p/build/x/out/a.rs"),
-    ];
-    assertEquals(countLines(functions, functions, []), [{
-      file,
-      ran: [7],
-      missed: [2, 6, 9, 10],
-    }]);
-  },
-);
-
-Deno.test("Rust's counts: scrambling changes only the counters above 0", () => {
-  match(
-    scramble("# Num Counters:\n2\n# Counter Values:\n0\n1\n"),
-    /^# Num Counters:\n2\n# Counter Values:\n0\n[1-9]\d+\n$/,
-  );
-});
-
-posixTest(
-  "Rust's counts: each installation of LLVM is tried in turn",
-  async () => {
-    const folder = folderWith();
-    const program = {
-      bin: "node",
-      args: [],
-      source: sourceIn(folder, compiler),
-    };
-    for (
-      const works of [
-        "/rust/bin/llvm-cov",
-        "llvm-cov-19",
-        "llvm-cov",
-        undefined,
-      ]
-    ) {
-      using _ = fakeTools(([tool, flag]) => {
-        if (tool === "rustc") {
-          return flag === "-vV" ? "LLVM version: 19.1" : "/rust/lib\n";
-        }
-        if (basename(tool!).startsWith("llvm-profdata")) return "";
-        if (tool !== works) throw new Error("unknown format");
-        return JSON.stringify({ data: [{ functions: [counted([1, 0])] }] });
-      });
-      const counts = await countsOf(
-        program,
-        Buffer.of(),
-        join(folder, "profile"),
-        [],
-      );
-      assertEquals(
-        counts,
-        works ? [{ file: "/p/a.rs", ran: [2], missed: [3] }] : undefined,
-      );
-    }
+    assertEquals(
+      countsOf([
+        mapped(source.map((_, i) => [i + 1, 0]), file),
+        mapped([[1, 1]], "/rustc/a.rs"),
+        mapped([[1, 1]], "/p/build/x/out/a.rs"),
+      ]),
+      "1: 0, 3: 0, 5: 0, 9: 0",
+    );
   },
 );
 

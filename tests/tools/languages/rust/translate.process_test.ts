@@ -10,7 +10,7 @@ import {
   withVariables,
 } from "../../../support/languages/fakes.ts";
 
-const [WRITE, PROFILE] = [1, 5];
+const [WRITE, COUNTERS, EXIT] = [1, 5, 7];
 
 function record(kind: number, addresses: number[], data: string) {
   const header = ints(kind, addresses.length, data.length, ...addresses);
@@ -53,7 +53,7 @@ posixTest(
       waiting: [],
       running: undefined,
       counts: undefined,
-      needsTool: undefined,
+      exit: undefined,
     }]);
   },
 );
@@ -61,15 +61,20 @@ posixTest(
 posixTest(
   "Rust: a missing tool is named with the package that has it",
   async () => {
-    const write = record(WRITE, [31], "a\n");
-    {
-      using tools = setUp("exit 1", write);
-      await assertRejects(tools.translate, Error, "install binutils");
-    }
-    using tools = setUp(FRAME, write, record(PROFILE, [], "counters"));
-    assertEquals(
-      (await tools.translate()).needsTool,
-      "that needs llvm-tools (rustup component add llvm-tools)",
+    using tools = setUp("exit 1", record(WRITE, [31], "a\n"));
+    await assertRejects(tools.translate, Error, "install binutils");
+  },
+);
+
+posixTest(
+  "Rust: an exit has its stack, and a program without a coverage map has no counts",
+  async () => {
+    using tools = setUp(
+      FRAME,
+      record(EXIT, [31], ""),
+      record(COUNTERS, [], ""),
     );
+    const { exit, counts } = await tools.translate();
+    assertEquals([exit?.[0]?.line, counts], [3, undefined]);
   },
 );

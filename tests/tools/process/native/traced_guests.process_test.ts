@@ -128,6 +128,7 @@ function observe(
   const recorder = {
     add: (...args: unknown[]) => calls.push(args),
     sample: () => calls.push("sample"),
+    addExit: () => calls.push("exit"),
     undo: () => calls.push("undo"),
     save: (path: string) => calls.push(path),
   };
@@ -192,7 +193,7 @@ test("observation: a blocked write counts once, a new program starts anew, and a
     yield* task.call("exit_group");
     node.memory.fill(0);
   });
-  assertEquals(calls, [OPENED, WRITTEN, OPENED, WRITTEN, REPORT]);
+  assertEquals(calls, [OPENED, WRITTEN, OPENED, WRITTEN, "exit", REPORT]);
   const blocked = (fd: number) =>
     observe(function* (task) {
       yield* task.call("write", [1, A, 2]);

@@ -304,20 +304,21 @@ test("wasi calls: an observer gets each buffer of a write to stdout", () => {
   assertEquals([channel.stdout.length, channel.stderr.length], [3, 1]);
 });
 
-test("wasi calls: an observer reads the counters at each pause, and at the end", () => {
+test("wasi calls: an observer reads the counters at each pause, and sees the exit", () => {
   const calls: unknown[] = [];
   const recorder = {
+    addExit: () => calls.push("exit"),
     sample: (us: number) => calls.push(us),
     save: (_path: string, us: number) => calls.push(`saved at ${us}`),
   };
   using _ = replaced(Recorder, { of: () => recorder as unknown as Recorder });
   const path = join(folderWith({ module: "" }), "module");
   const observed = { path, reports: "reports" };
-  run([print(STDERR, "x")], { observed }, (channel) => {
+  run([call("proc_exit", 1)], { observed }, (channel) => {
     channel.set(Value.calls, 0);
     channel.set(Value.sliceUs, 7);
   });
-  assertEquals(calls, [7, "saved at 7"]);
+  assertEquals(calls, [7, "exit", "saved at 7"]);
 });
 
 test("wasi disk: a file grows with zeros, and reuses its room", () => {

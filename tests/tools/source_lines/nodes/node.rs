@@ -94,7 +94,7 @@ pub fn main() {
         let line = line.unwrap();
         match field(&line, "type") {
             "echo" => {
-                reply(&line, r#","echo":"another workload""#);
+                reply(&line, r#","echo":"another workload""#); // never
             }
             "broadcast" => {
                 if is("thread") { spawn(hang).join().unwrap() } else { hang() } // caller

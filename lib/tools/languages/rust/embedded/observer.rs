@@ -16,8 +16,9 @@ enum Kind {
     Thread,
     BlockedThread,
     BlockedReader,
-    Profile,
+    Counters,
     Copy,
+    Exit,
 }
 
 /// Each record has its kind, two sizes, the addresses of a stack, and data. Numbers have 32 bits.
@@ -25,7 +26,7 @@ static mut LOG: [u8; CAPACITY] = [0; CAPACITY];
 static USED: AtomicUsize = AtomicUsize::new(0);
 /// The thread that has read stdin last.
 static READER: AtomicUsize = AtomicUsize::new(0);
-/// Counts are left out unless they are wanted, and the stacks show each call that has not returned.
+/// Counts are left out unless the stacks show each call that has not returned.
 static OMITS_COUNTS: AtomicBool = AtomicBool::new(false);
 static IS_ENDING: AtomicBool = AtomicBool::new(false);
 static PATHS: sync::OnceLock<[String; 2]> = sync::OnceLock::new();
@@ -39,6 +40,7 @@ struct Stack {
 
 extern "C" {
     static __ehdr_start: [u16; 9];
+    fn __real_exit(code: i32) -> !;
     fn __real_memcpy(to: *mut u8, from: *const u8, size: usize) -> *mut u8;
     fn __real_read(fd: i32, bytes: *mut u8, size: usize) -> isize;
     fn __real_write(fd: i32, bytes: *const u8, size: usize) -> isize;
@@ -48,8 +50,8 @@ extern "C" {
         stack: &mut Stack,
     ) -> i32;
     fn _Unwind_GetIPInfo(frame: usize, is_exact: &mut i32) -> usize;
-    fn __llvm_profile_get_size_for_buffer() -> usize;
-    fn __llvm_profile_write_buffer(buffer: *mut u8) -> i32;
+    fn __llvm_profile_begin_counters() -> *const u8;
+    fn __llvm_profile_end_counters() -> *const u8;
     fn sigaction(signal: i32, action: &[usize; 19], old: usize) -> i32;
     fn sigpending(signals: &mut [u64; 16]) -> i32;
     fn getauxval(kind: usize) -> i64;
@@ -170,6 +172,14 @@ unsafe extern "C" fn __wrap_read(fd: i32, bytes: *mut u8, size: usize) -> isize 
     __real_read(fd, bytes, size)
 }
 
+/// The report has no counts, because waiting for the stacks of other threads would delay the exit.
+#[no_mangle]
+unsafe extern "C" fn __wrap_exit(code: i32) -> ! {
+    record(Kind::Exit, 0);
+    write_report();
+    __real_exit(code)
+}
+
 /// The ABI "C-unwind" would be right, but programs with `panic = "abort"` refuse it. Rust's own uses
 /// the same registers here.
 #[no_mangle]
@@ -218,10 +228,18 @@ unsafe extern "C" fn on_signal(_: i32, _: usize, context: *mut [i64; 22]) {
         pending[0] & (1 << (SIGURG - 1)) != 0
     });
     if cfg!(feature = "counts") && has_all_threads && !OMITS_COUNTS.load(SeqCst) {
-        __llvm_profile_write_buffer(record(Kind::Profile, __llvm_profile_get_size_for_buffer()));
+        let counters = __llvm_profile_begin_counters();
+        let size = __llvm_profile_end_counters() as usize - counters as usize;
+        __real_memcpy(record(Kind::Counters, size), counters, size);
     }
-    let [log, report] = PATHS.get().unwrap();
+    write_report();
+    _exit(0)
+}
+
+unsafe fn write_report() {
+    let Some([log, report]) = PATHS.get() else {
+        return;
+    };
     let records = slice::from_raw_parts(ptr::addr_of!(LOG).cast::<u8>(), USED.load(SeqCst));
     let _ = fs::write(log, records).and_then(|_| fs::write(report, r#"{"runtime":"Rust"}"#));
-    _exit(0)
 }

@@ -1,8 +1,8 @@
-/** The line counts of a Go program that knows its own. */
+/** The line counts and the exits of compiled programs that know their own. */
 import { assert, assertEquals } from "@std/assert";
-import { compiler } from "../../../lib/tools/languages/go/build.ts";
 import { go } from "../../../lib/tools/languages/go/go.ts";
-import type { Target } from "../../../lib/tools/languages/runtime.ts";
+import { rust } from "../../../lib/tools/languages/rust/rust.ts";
+import type { Runtime, Target } from "../../../lib/tools/languages/runtime.ts";
 import type { Report } from "../../../lib/tools/languages/shared/observer.ts";
 import { TestRun } from "../../../lib/tools/runner/run.ts";
 import { observedRun } from "../../../lib/tools/source_lines/observed_run.ts";
@@ -13,7 +13,12 @@ import { assertTrueCounts, marked, nodeFile } from "./truth.ts";
 const NODE = nodeFile("counts.go");
 const TEST = "-w echo --virtual-time --time-limit 4 --rate 10 --node-count 1";
 
-async function built(project: Project, target: Target): Promise<string> {
+async function built(
+  project: Project,
+  target: Target,
+  runtime: Runtime = go,
+): Promise<string> {
+  const compiler = runtime.compiler!;
   const { folder } = project;
   const source = { compiler, typed: ".", folder, file: undefined };
   const output = `${folder}/node`;
@@ -23,18 +28,33 @@ async function built(project: Project, target: Target): Promise<string> {
 }
 
 /** Plays a test, and returns the node's report. `ending` says how the node ends. */
-async function reportOf(bin: string, ending: string): Promise<Report> {
+async function reportOf(
+  bin: string,
+  ending: string,
+  runtime: Runtime = go,
+): Promise<Report> {
   const args = [...TEST.split(" "), "--bin", bin, "--", ending];
   const command = readArguments(args);
   assert(command !== "help");
   const { processes, result } = await observedRun(
     { ...command.options, seed: 1 },
-    { source: undefined, runtimes: [go], isStuck: false },
+    { source: undefined, runtimes: [runtime], isStuck: false },
     (options, machine) => new TestRun(options, machine, { print() {} }).run(),
   );
   // The race detector would fail the run if it saw the counters.
   assertEquals(result.outcome === "valid", ending === "never");
   return processes.find(({ node }) => node === "n0")!.report!;
+}
+
+/** Checks that a report has the marked calls, if its node has ended itself, and otherwise none. */
+function assertExit({ exit }: Report, source: string, ending: string): void {
+  const isExit = ending === "fatal" || ending === "exit";
+  assertEquals(
+    exit?.map(({ line }) => line),
+    isExit
+      ? [...marked(source, `exit ${ending}`), ...marked(source, "exit caller")]
+      : undefined,
+  );
 }
 
 const TARGETS = [
@@ -50,8 +70,9 @@ for (const target of TARGETS) {
     using project = new Project({ "main.go": NODE });
     const bin = await built(project, target);
     for (const ending of ["never", "fatal", "exit", "panic"]) {
-      const { counts } = await reportOf(bin, ending);
-      const [{ file, lines = [] }] = counts as [NonNullable<typeof counts>[0]];
+      const report = await reportOf(bin, ending);
+      assertExit(report, NODE, ending);
+      const { file, lines = [] } = report.counts![0]!;
       assertEquals(file, `${project.folder}/main.go`);
       assertTrueCounts(NODE, lines);
       const timesOf = (comment: string) =>
@@ -111,4 +132,14 @@ Deno.test("Go: a program that can't get counters is built without", async () => 
     "never",
   );
   assertEquals([counts, writes.length > 0], [undefined, true]);
+});
+
+Deno.test("Rust: each line has its true count or none, and an exit has its line", async () => {
+  const source = nodeFile("counts.rs");
+  using project = new Project({ "main.rs": source });
+  const bin = await built(project, "observed", rust);
+  const report = await reportOf(bin, "never", rust);
+  assertTrueCounts(source, report.counts![0]!.lines!);
+  assertExit(report, source, "never");
+  assertExit(await reportOf(bin, "exit", rust), source, "exit");
 });
