@@ -31,6 +31,6 @@ export function labelBacklog(call: TracedMessage, subject: Subject): Label[] {
     input.arrivedMs <= missing.invokedAt;
   if (!isBehind) return [];
   const time = formatPreciseSeconds(input.arrivedMs);
-  const text = `sent late: ${call.src} got this older value at ${time}`;
+  const text = `sent late: ${call.src} got ${newest.value} at ${time}`;
   return [{ kind: "sent-late", text }];
 }

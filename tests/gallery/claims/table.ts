@@ -4,6 +4,7 @@ import type { Fact, Facts } from "./fact.ts";
 import { CALLBACKS } from "./facts/callbacks.ts";
 import { COMMAND } from "./facts/command.ts";
 import { CONTRASTS } from "./facts/contrast.ts";
+import { COUNTS } from "./facts/counts.ts";
 import { EXAMPLES } from "./facts/example.ts";
 import { FLOODS } from "./facts/floods.ts";
 import { LINES } from "./facts/lines.ts";
@@ -20,6 +21,7 @@ import { VALUES } from "./facts/values.ts";
 const KINDS: Readonly<Record<ClaimKind, Fact>> = {
   ...VALUES,
   ...STORES,
+  ...COUNTS,
   ...RAFT,
   ...STALL,
   ...FLOODS,
@@ -41,6 +43,7 @@ const FACTS_BY_FILE: Readonly<Record<string, Facts>> = {
   "callbacks.ts": CALLBACKS,
   "command.ts": COMMAND,
   "contrast.ts": CONTRASTS,
+  "counts.ts": COUNTS,
   "example.ts": EXAMPLES,
   "floods.ts": FLOODS,
   "lines.ts": LINES,

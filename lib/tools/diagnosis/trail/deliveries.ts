@@ -113,7 +113,7 @@ export function deliveryMarks({ lost, repeated }: Deliveries): Mark[] {
   const [copies] = repeated;
   const arrived = copies?.filter(hasArrived) ?? [];
   if (!copies || !isNonEmpty(arrived)) return mark(firstLost, "evidence");
-  const text = `this arrived ${listArrivals(copies).length} times`;
+  const text = `arrived ${listArrivals(copies).length} times`;
   const label = { kind: "arrived-again", text } as const;
   return [
     ...mark(firstLost, "evidence"),

@@ -135,8 +135,8 @@ function keysOf({ value }: HistoryEntry): string[] {
 export function lockCycleMarks(cycle: LockCycle): Mark[] {
   return cycle.flatMap(({ holder, waiter, taken, refused }) => {
     const [attempt, ...retries] = refused;
-    const holds = `operation ${holder.index} holds this lock`;
-    const waits = `operation ${waiter.index} waits for this lock`;
+    const holds = `taken for operation ${holder.index}`;
+    const waits = `refused for operation ${waiter.index}`;
     return [
       ...mark(attempt, "write", {
         label: { kind: "lock", text: waits },
