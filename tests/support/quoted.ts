@@ -5,8 +5,8 @@ export const LEAST_SHARE = 0.9;
 /** The limit on the median number of quoted lines. */
 export const MOST_LINES = 60;
 
-/** Matches a row of an excerpt, such as `  > 12 | code  ← remark`. */
-const EXCERPT_ROW = /^[ >]*(\d+) \|(.*?)(?: +← .*)?$/gm;
+/** Matches a row of an excerpt, such as `  25× > 12 | code  ← remark`. */
+const EXCERPT_ROW = /^(?: +[\d,]+×)?[ >]*(\d+) \|(.*?)(?: +← .*)?$/gm;
 
 const withoutSpaces = (text: string) => text.replace(/\s/g, "");
 

@@ -67,7 +67,10 @@ export function failureNotes(run: Case, options: TestOptions): Note[] {
     ...slownessNotes(run, options),
     ...adviceNotes(run),
     ...raftHints(result, causes),
-  ].sort((a, b) => rankNote(a) - rankNote(b));
+  ]
+    // A node whose calls are refused may need no other design, but only a better call.
+    .filter(({ kind }) => kind !== "share-counts" || !run.refusals)
+    .sort((a, b) => rankNote(a) - rankNote(b));
   // After a thread has died, suggest only the fix for its error: the node may have the right logic,
   // and only have lost the thread that runs it.
   const hasDeadThread = findSuspectThread(result) !== undefined;

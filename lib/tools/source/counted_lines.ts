@@ -5,19 +5,20 @@ import type { FileMargin, Margin } from "../diagnosis/analysis/source_lines.ts";
 import type { Quote, QuotedLine } from "./quote.ts";
 
 /**
- * Shows a count wherever it changes. The lines that are left out of a quote
- * don't matter for that, so a line without a count ran as often as the one above.
+ * Shows a count wherever it changes, and again after the block in which it
+ * stood. So a line without a count ran as often as the one above.
  */
 export function withCounts(
   lines: readonly QuotedLine[],
   margin: FileMargin | undefined,
 ): QuotedLine[] {
-  let above: number | undefined;
+  let shown: { count: number; depth: number } | undefined;
   return lines.map((line) => {
     const count = margin?.counts[line.at];
     if (count === undefined) return line;
-    const isNew = count !== above;
-    above = count;
+    const depth = line.text.search(/\S/);
+    const isNew = count !== shown?.count || depth < shown.depth;
+    if (isNew) shown = { count, depth };
     const lastMs = margin?.lastMs[line.at];
     return {
       ...line,

@@ -1,7 +1,10 @@
-/** Collects the lines of one function that a verdict quotes. Only a long function is folded. */
+/** Collects the lines of one function that a verdict quotes. A long function is folded. */
+import type { FileMargin } from "../diagnosis/analysis/source_lines.ts";
 import type { SourceMark } from "../diagnosis/story/story.ts";
+import { withCounts } from "./counted_lines.ts";
 import type { Definition } from "./functions.ts";
 import type { QuotedLine } from "./quote.ts";
+import { idleLines } from "./routine.ts";
 import type { OutlinedSource } from "./sources.ts";
 import { isWithin, type Span } from "./span.ts";
 
@@ -20,14 +23,23 @@ export type QuotedFile = Pick<OutlinedSource, "lines" | "functions">;
 export class Excerpt {
   readonly definition: Definition;
   readonly #source: QuotedFile;
-  /** The function's lines, without those of the handlers that it defines. */
+  readonly #margin: FileMargin | undefined;
+  /** The lines that are left out even if the function is quoted whole. */
+  readonly #idle: ReadonlySet<number>;
+  /** The function's other lines, without those of the handlers that it defines. */
   readonly #own: readonly number[];
   readonly #shown = new Set<number>();
 
-  constructor(source: QuotedFile, definition: Definition) {
+  constructor(source: QuotedFile, definition: Definition, margin?: FileMargin) {
+    const { functions } = source;
     this.definition = definition;
     this.#source = source;
-    this.#own = source.functions.ownLines(definition);
+    this.#margin = margin;
+    this.#idle = new Set(
+      idleLines(functions, definition, margin?.counts ?? {}),
+    );
+    this.#own = functions.ownLines(definition)
+      .filter((line) => !this.#idle.has(line));
   }
 
   /** The number of lines that are shown. */
@@ -66,15 +78,17 @@ export class Excerpt {
     return this.#shown.has(line);
   }
 
-  /** Returns the shown lines in their order. */
+  /** Returns the shown lines in their order, with their counts. */
   quoteLines(): QuotedLine[] {
     const { lines, functions: { outline } } = this.#source;
-    return [...this.#shown].sort((a, b) => a - b).map((at) => {
+    const quoted = [...this.#shown].sort((a, b) => a - b).map((at) => {
       const next = outline.nextCode(at);
+      const skipsCode = next <= this.definition.to && !this.#shown.has(next);
       const isFolded = !this.#shown.has(at + 1) &&
-        next <= this.definition.to && !this.#shown.has(next);
+        (skipsCode || this.#idle.has(at + 1));
       return { at, text: lines[at - 1] ?? "", fold: isFolded ? " ⋯" : "" };
     });
+    return withCounts(quoted, this.#margin);
   }
 
   /** Adds the lines that open the blocks around a part, such as its `case`. */

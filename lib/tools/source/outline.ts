@@ -82,6 +82,11 @@ export class Outline {
     return this.#lines[line]?.hasCode ?? false;
   }
 
+  /** Whether a line is a comment, or continues a long comment or string. */
+  isComment(line: number): boolean {
+    return COMMENT.test(this.text(line));
+  }
+
   /** Returns the line that opens the block of a line, or 0. */
   parent(line: number): number {
     return this.#lines[line]?.parent ?? 0;

@@ -6,7 +6,6 @@
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { Block, Margin } from "../diagnosis/analysis/source_lines.ts";
 import type { SourceMark } from "../diagnosis/story/story.ts";
-import { withCounts } from "./counted_lines.ts";
 import {
   Excerpt,
   MAX_WHOLE_LINES,
@@ -85,7 +84,7 @@ class Selection {
       return;
     }
     const lines = excerpt.missingAround(mark.line);
-    this.#show(excerpt, mark, this.#fits(lines) ? lines : [mark.line]);
+    this.#show(excerpt, mark, [mark.line, ...this.#fits(lines) ? lines : []]);
   }
 
   /** Gives a block its room now. It gets its position among the quotes when it is added. */
@@ -130,10 +129,7 @@ class Selection {
       const own = marks.filter((mark) => this.#excerptAt(mark) === shown);
       const place = own[0] ?? reason;
       const title = this.#titleAt(place, shown);
-      const margin = this.#files.margin?.files
-        .find(({ file }) => file === place.file);
-      const lines = withCounts(shown.quoteLines(), margin);
-      return { place, title, marks: own, lines };
+      return { place, title, marks: own, lines: shown.quoteLines() };
     });
   }
 
@@ -172,7 +168,9 @@ class Selection {
     if (source === undefined || place.line === undefined) return undefined;
     const definition = source.functions.around(place.line);
     const key = `${place.file}:${definition.from}`;
-    const create = () => new Excerpt(source, definition);
+    const margin = this.#files.margin?.files
+      .find(({ file }) => file === place.file);
+    const create = () => new Excerpt(source, definition, margin);
     return getOrInsert(this.#excerpts, key, create);
   }
 }

@@ -39,6 +39,8 @@ const PLAIN_ERROR_CHECK = /^if (.*\bUnmarshal\(.*; )?err != nil \{$/;
 const OPENS_BODY = /([{:]|=> ?\(?)( +(\/\/|#).*)?$/;
 /** Matches a statement such as `return nil, err` or `log.Fatal(err)`. */
 const RETURN_OR_ABORT = /^(return\b.*\berr\)?$|log\.(Fatal|Panic)|panic\(err)/;
+/** A quote shows this many lines of a comment. A longer one is often disabled code. */
+const MAX_COMMENT_LINES = 3;
 
 /**
  * Returns the lines of a span without its signature, comments, brackets,
@@ -56,6 +58,30 @@ export function essentialLines(functions: Functions, span: Span): number[] {
     isInert(outline, line) || opensRoutineBlock(outline.parent(line)) ||
     isRoutineCheck(line);
   return bodyLines(functions, span).filter((line) => !isRoutine(line));
+}
+
+/**
+ * Returns the lines of a span that a quote leaves out: the blocks that only pass
+ * on an error and never ran, and all but the start of a long comment.
+ *
+ * @param counts The number of times that each line ran.
+ */
+export function idleLines(
+  { outline }: Functions,
+  span: Span,
+  counts: Readonly<Record<number, number>>,
+): number[] {
+  return linesOf(span).flatMap((line) => {
+    const isIdleCheck = ANY_ERROR_CHECK.test(outline.text(line)) &&
+      counts[outline.nextCode(line)] === 0 && onlyExitsWithError(outline, line);
+    if (isIdleCheck) return linesOf({ from: line + 1, to: outline.end(line) });
+    const isInLongComment = linesOf({
+      from: line - MAX_COMMENT_LINES,
+      to: line,
+    })
+      .every((other) => outline.isComment(other));
+    return isInLongComment ? line : [];
+  });
 }
 
 /** Returns a span's own lines, without the signature if the span is a function of several lines. */

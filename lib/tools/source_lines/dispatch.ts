@@ -55,7 +55,7 @@ function extractTest(text: string): string | undefined {
 }
 
 /** Whether a text has a type in any spelling, such as `"commit_offsets"` or `TypeCommitOffsets`. */
-function mentionsType(text: string, type: string): boolean {
+export function mentionsType(text: string, type: string): boolean {
   const wanted = normalise(type);
   return text.split(/[^\w-]+/).map(normalise).some((word) =>
     word === wanted || word.replace(AFFIX, "") === wanted

@@ -79,8 +79,10 @@ export class FailureCode {
   blocks(timeline: readonly Place[]): Block[] {
     const onLeads = findLeads(this.#run)
       .flatMap((lead) => this.#followWithCallees(lead));
+    // No lead suspects the rest of their functions, so they need only their line.
     const inTimeline = timeline
-      .flatMap((place) => this.#text.partAt(place) ?? [])
+      .filter((place) => !onLeads.some((part) => contains(part, place)))
+      .flatMap((place) => this.#text.statementAt(place) ?? [])
       .filter(({ file }) => !this.#helpers.hasFile(file));
     // The code around a branch may parse the request, or build the reply.
     const enclosing = onLeads.filter(({ isPartial }) => !isPartial)

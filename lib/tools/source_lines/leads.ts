@@ -27,6 +27,7 @@ import { groupBy } from "../../util/group_by.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 import { isReplicatedConflict } from "../diagnosis/replication.ts";
 import { isWorthTracing } from "../diagnosis/selection.ts";
+import { lacksSomething } from "../diagnosis/trail/losses.ts";
 import type { Place } from "../languages/shared/place.ts";
 import type { Rejection } from "../runner/network.ts";
 
@@ -179,14 +180,12 @@ function reaperLeads(run: Failed): Lead[] {
 }
 
 /**
- * If something failed to reach a node, leads to the background senders that have
+ * If a result lacks something, leads to the background senders that have
  * stopped. If it is a value of a set, the others have fallen behind: they still
  * send, but not that value.
  */
 function stalledSenderLeads(run: Failed): Lead[] {
-  const { symptoms, marks } = run;
-  if (!symptoms.isOmission || symptoms.isFlood) return [];
-  if (marks.some(deliversValue)) return [];
+  if (!lacksSomething(run) || run.marks.some(deliversValue)) return [];
   return isUndelivered(run)
     ? ["stopped-senders", "senders"]
     : ["stopped-senders"];
@@ -325,7 +324,11 @@ function replicationLeads(run: Failed): Lead[] {
     ...leadTo("handled", messages.find(hasArrived)),
   ]);
   if (!symptoms.isOmission || first?.status !== "ok") return exchanges;
-  return [...exchanges, "background", ...setUpLeads(first.node, run)];
+  return [
+    ...exchanges,
+    "background",
+    ...setUpLeads(run.cause?.node ?? first.node, run),
+  ];
 }
 
 /**

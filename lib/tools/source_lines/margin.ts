@@ -47,9 +47,9 @@ interface TimedLine extends Series {
 
 /** Returns the node whose counts explain a failure best. */
 export function failedNodeOf(
-  { symptoms, blame, involved, processes }: Repeat,
+  { stacks, blame, involved, processes }: Repeat,
 ): string | undefined {
-  return blame?.node ?? symptoms.silent ?? involved[0]?.node ??
+  return stacks?.node ?? blame?.node ?? involved[0]?.node ??
     processes[0]?.node;
 }
 
@@ -64,9 +64,14 @@ export function createMargin(
   if (!counted) return undefined;
   const chooseTimes = createTimeChooser(run, node, context);
   const files = [...counted].map(([file, byLine]): FileMargin => {
-    const { outline } = context.files(file).functions;
+    const { functions } = context.files(file);
+    // A line such as `n.Handle("read", func(…) {` has the count of the registration.
+    const opensFunction = (line: number) =>
+      functions.startsAt(line) && functions.around(line).to > line;
     const lines = [...byLine.values()]
-      .filter(({ line }) => outline.hasCode(line))
+      .filter(({ line }) =>
+        functions.outline.hasCode(line) && !opensFunction(line)
+      )
       .sort((a, b) => a.line - b.line);
     const times = chooseTimes(file, lines);
     return {

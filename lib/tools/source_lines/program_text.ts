@@ -31,8 +31,6 @@ const REFERENCE = new RegExp(
 const METHOD = /^func \(|\(&?(mut )?self\b|^(async )?#?\w+\(/;
 /** Matches an arrow function or a lambda. */
 const CLOSURE = /=>|\blambda\b/;
-/** Matches a line that opens a closure, such as `go func() {` or `spawn(async move {`. */
-const OPENS_CLOSURE = /(\bfunc(tion)?\b|=>|\||\basync\b).*[{(]$/;
 /** Matches a call such as `send(`, `sendTo(`, `rpc(` or `SyncRPC(`. */
 const SENDS = /\b(send|(sync_?)?rpc)\w*\(/i;
 const READS_INPUT = /\bstdin\b|\binput\(\)/i;
@@ -150,14 +148,11 @@ export class ProgramText {
     return chooseNearest(branches, nearFile);
   }
 
-  /** Returns a line together with the block that it opens. */
-  statementAt({ file, line }: CodeLine): Part {
+  /** Returns a line together with the block that it opens, unless it is outside the program's files. */
+  statementAt({ file, line = 0 }: Place): Part | undefined {
+    if (file === undefined || !this.#files.has(file)) return undefined;
     const { outline } = this.#sources(file).functions;
-    return { file, from: line, to: outline.end(line) };
-  }
-
-  opensClosure({ text }: CodeLine): boolean {
-    return OPENS_CLOSURE.test(text);
+    return { file, from: line, to: outline.end(line), isPartial: true };
   }
 
   /** Whether a part has a number other than 0. */

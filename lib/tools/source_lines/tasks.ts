@@ -11,6 +11,8 @@ const STARTS_TASK =
   /^go |\b(Thread|Timer|create_task|ensure_future|call_later|spawn|setInterval|setTimeout|AfterFunc|every)\(/;
 /** Matches a line that waits for some time, or creates a timer to wait for. */
 const SLEEPS = /\b(sleep|tick|NewTicker|NewTimer)\(/i;
+/** Matches a line that opens a closure, such as `go func() {` or `spawn(async move {`. */
+const OPENS_CLOSURE = /(\bfunc(tion)?\b|=>|\||\basync\b).*[{(]$/;
 
 /** Code that runs in the background. */
 export interface Task {
@@ -37,8 +39,10 @@ export function findTasks(text: ProgramText, counts: RunCounts): Task[] {
 
 /** Returns the closure that a line opens, or else the functions that it names. */
 function findStarted(line: CodeLine, text: ProgramText): Task[] {
-  const statement = text.statementAt(line);
-  if (text.opensClosure(line)) return [{ code: statement }];
-  const start = { ...statement, isPartial: true };
-  return text.calleesOf(statement).map((code) => ({ code, start }));
+  const start = text.statementAt(line);
+  if (start === undefined) return [];
+  if (OPENS_CLOSURE.test(line.text)) {
+    return [{ code: { ...start, isPartial: false } }];
+  }
+  return text.calleesOf(start).map((code) => ({ code, start }));
 }

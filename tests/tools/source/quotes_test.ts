@@ -178,3 +178,42 @@ Deno.test("a mark covers the lines from the start of its statement to the end of
   assertEquals(covered(mark(3)), [3]);
   assertEquals(covered(mark(3, { firstLine: 2, lastLine: 4 })), [2, 3, 4]);
 });
+
+Deno.test("quotes: a block with a line in the timeline gets its room first, but keeps its position", () => {
+  const text = functionsOf(60, 60, 60);
+  const blocks = [block(1, 60), block(61, 120), block(121, 180)];
+  assertEquals(shown([], blocks, text), ["f0: 1-60", "f1: 61-120"]);
+  const last = { ...blocks[2]!, isInTimeline: true };
+  assertEquals(shown([], blocks.with(2, last), text), ["f0: 1-60", "f2: 121-180"]);
+});
+
+Deno.test("quotes: a partial block shows only its own lines, until its function is needed", () => {
+  const partial = { ...block(4, 4), isPartial: true };
+  assertEquals(shown([], [partial]), ["first: 1⋯ 4⋯"]);
+  assertEquals(shown([], [partial, block(1, 5)]), ["first: 1-5"]);
+});
+
+Deno.test("quotes: a long comment is cut short", () => {
+  const text = `def f():${"\n    # old()".repeat(5)}\n    a()`;
+  assertEquals(shown([mark(7)], [], text), ["f: 1-4⋯ 7"]);
+});
+
+Deno.test("quotes: a block that only returns an error is folded if it never ran, unless it is marked", () => {
+  const linesFor = (body: string, count: number | undefined, marked = 5) => {
+    const text = `func f() error {\n\tif err != nil {\n\t\t${body}\n\t}\n\treturn g()\n}`;
+    const source = outlined("a.go", text);
+    const counts: Record<number, number> = count === undefined ? {} : { 3: count };
+    const files = [{ file: "a.go", counts, lastMs: {} }];
+    const [quote] = chooseQuotes([mark(marked, { file: "a.go" })], [], {
+      sourceAt: () => source,
+      margin: { node: "n0", isSinceRestart: false, files },
+    });
+    return quote!.lines.map(({ at, fold }) => at + fold.trim()).join(" ");
+  };
+  assertEquals(linesFor("return err", 0), "1 2⋯ 5 6");
+  assertEquals(linesFor("return err", 0, 3), "1 2 3⋯ 5 6");
+  const whole = "1 2 3 4 5 6";
+  assertEquals(linesFor("return err", 1), whole);
+  assertEquals(linesFor("return err", undefined), whole);
+  assertEquals(linesFor("retry()", 0), whole);
+});

@@ -1,7 +1,6 @@
 /** The functions and lines that a failure of fake nodes gets, from their stacks and their source. */
 import { join } from "node:path";
 import { assertEquals, assertThrows } from "@std/assert";
-import type { Stack } from "../../../lib/tools/languages/shared/observer.ts";
 import {
   findLines,
   linesIn,
@@ -25,23 +24,11 @@ import {
   observe,
   overwrites,
 } from "../../support/source_lines/observed.ts";
+import { programIn } from "../../support/source_lines/program.ts";
 
 const folder = temporaryFolder();
 const { signal } = new AbortController();
-
-/** Writes a program. A comment such as `# read_ok:2` makes its line the second call in the stack of that type. */
-function program(source: string) {
-  const file = join(folder, `${crypto.randomUUID()}.py`);
-  Deno.writeTextFileSync(file, source.replace(/ +#.*/g, ""));
-  const lines = source.split("\n");
-  const stackOf = (type: string): Stack =>
-    [1, 2, 3, 4].flatMap((depth) => {
-      const call = RegExp(` (${type}|\\*):${depth}\\b`);
-      const line = lines.findIndex((text) => call.test(text)) + 1;
-      return line > 0 ? { file, line } : [];
-    });
-  return { file, stackOf };
-}
+const program = (source: string) => programIn(folder, source);
 
 const linesOf = (run: Repeat) => findPlaces(run, openSourceFiles()).lines;
 const functionsOf = (run: Repeat) =>
@@ -64,6 +51,7 @@ def on_read(request):
 def on_broadcast(request):
     send(peer, request) # tell:2
     send(request, ok) # broadcast_ok:2
+@node.on("tell")
 def on_tell(request):
     pass
 def on_topology(request):
@@ -84,7 +72,6 @@ test("functions: a handler is followed by its callees, those that decide first, 
     "def copy(values):",
     "def on_broadcast(request):",
     "def tidy():",
-    "def on_topology(request):",
   ]);
   assertEquals(sendsOf(run), [
     "reply: send(request, values)",
@@ -99,36 +86,34 @@ test("functions: if nodes never send, a function that could send is quoted", asy
     "def tidy():",
     "def on_topology(request):",
     "def spread():",
-    "def on_read(request):",
-    "def select(values):",
-    "def copy(values):",
+    "send(request, values)",
   ]);
 });
 
 test("functions: each is followed by its constants, and getters are left out", async () => {
   const source = "WAIT = 1\nUNUSED = 2\n" +
     GOSSIP.replace("sleep(1)", "sleep(WAIT)").replace("list(values)", "known");
-  const run = await observe(BROADCAST, neverTells, program(source).stackOf);
+  const run = await observe(BROADCAST, ignoresPeers, program(source).stackOf);
   assertEquals(functionsOf(run), [
+    "def on_tell(request):",
+    "def on_read(request):",
+    "def select(values):",
     "def on_broadcast(request):",
     "def tidy():",
     "WAIT = 1",
-    "def on_topology(request):",
-    "def spread():",
-    "def on_read(request):",
-    "def select(values):",
   ]);
 });
 
 test("functions: a misspelt field needs only its handler, and a wrong value also what that calls", async () => {
+  const { stackOf, count } = program(GOSSIP.replace("read_ok:2", "$& @read"));
   const quotedFor = async (reply: object) =>
-    functionsOf(
+    functionsOf(count(
       await observe(
         BROADCAST,
         () => ({ type }) => type === "read" ? { ...reply } : {},
-        program(GOSSIP).stackOf,
+        stackOf,
       ),
-    );
+    ));
   assertEquals(await quotedFor({ mesages: [] }), ["def on_read(request):"]);
   assertEquals(await quotedFor({ type: "red_ok" }), ["def on_read(request):"]);
   assertEquals(await quotedFor({ messages: "x" }), [
@@ -157,7 +142,7 @@ test("functions: a dispatcher's branch comes before the code around the branches
   const { functions } = linesOf(await observe(BROADCAST, neverTells, stackOf));
   assertEquals(functions?.map(({ line, lastLine }) => `${line}-${lastLine}`), [
     "4-5",
-    "2-3",
+    "3-3",
     "1-2",
     "4-4",
     "6-6",
@@ -246,7 +231,7 @@ test("lines: the blocks that never ran need counts, whose lack is explained if a
     const failed = { first, options: { bin } } as unknown as FailedRun;
     return withUnusedCode(failed, first, openSourceFiles())?.lines.neverRan;
   };
-  assertEquals(unusedWith({ counts: [{ file, ran: [6], missed: [7, 19] }] }), [
+  assertEquals(unusedWith({ counts: [{ file, lines: [[6, 1], [7, 0], [20, 0]].map(([line, count]) => ({ line, count })) }] }), [
     { file, line: 7, lastLine: 7, code: "return values" },
   ]);
   assertEquals(unusedWith({ counts: [], needsTool: "llvm" }), undefined);

@@ -23,17 +23,17 @@ async function leadsOf(args: string, program: FakeProgram): Promise<string> {
   return [...new Set(leads)].join(", ");
 }
 
-Deno.test("leads: if nodes never send, the write, the set-up and unused senders come before the read", async () => {
+Deno.test("leads: if nodes never send, the senders, the write and the set-up are suspects, but the read is not", async () => {
   assertEquals(
     await leadsOf(BROADCAST, neverTells),
-    "handled broadcast, background, handled topology, handled init, could-send read, handled read, sent broadcast_ok, sent read, sent read_ok, sent broadcast",
+    "stopped-senders, senders, handled broadcast, background, handled topology, handled init, could-send read, sent broadcast_ok, sent broadcast",
   );
 });
 
 Deno.test("leads: if a value has reached its node, the handler that got it comes first", async () => {
   assertEquals(
     await leadsOf(BROADCAST, ignoresPeers),
-    "handled tell, handled read, sent read_ok, sent read, sent broadcast, handled broadcast, sent broadcast_ok, sent tell, background, handled topology, handled init",
+    "handled tell, handled read, sent read_ok, sent read, sent broadcast, handled broadcast, sent broadcast_ok, sent tell, background",
   );
 });
 
@@ -57,11 +57,11 @@ Deno.test("leads: a wrong sum leads to the writers first only if the read repeat
   };
   assertEquals(
     await leadsOf(COUNTER, counter(1000, 0)),
-    "handled add, background, handled init, handled read, sent read_ok, sent read, sent write, sent write_ok",
+    "handled add, background, handled read, sent read_ok, sent read, sent write, sent write_ok, sent add",
   );
   assertEquals(
     await leadsOf(COUNTER, counter(0, 1000)),
-    "handled read, sent read_ok, sent read, sent write, sent write_ok, handled add, background, handled init",
+    "handled read, sent read_ok, sent read, sent write, sent write_ok, sent add, handled add, background",
   );
 });
 

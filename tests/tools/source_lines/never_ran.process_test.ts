@@ -20,7 +20,13 @@ function chosen(
   const processOf = (ran: RegExp, missed: RegExp) => ({
     report: {
       runtime: "Go",
-      counts: [{ file, ran: lines(ran), missed: lines(missed) }],
+      counts: [{
+        file,
+        lines: [
+          ...lines(ran).map((line) => ({ line, count: 1 })),
+          ...lines(missed).map((line) => ({ line, count: 0 })),
+        ],
+      }],
     },
   });
   const run = {

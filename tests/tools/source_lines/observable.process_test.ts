@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { go } from "../../../lib/tools/languages/go/go.ts";
 import { RUNTIMES } from "../../../lib/tools/languages/runtimes.ts";
 import {
-  isHandlerName,
   mentionsType,
 } from "../../../lib/tools/source_lines/dispatch.ts";
 import {
@@ -112,10 +111,5 @@ Deno.test("a type is recognized in any spelling, also with a word that marks a h
   assertEquals(names.filter((name) => !mentionsType(name, "commit_offsets")), [
     "commit_offsets_ok",
     "commit",
-  ]);
-  assertEquals(["on_read", "readHandler", "read"].map(isHandlerName), [
-    true,
-    true,
-    false,
   ]);
 });

@@ -17,7 +17,7 @@ function textOf(files: Record<string, string>): ProgramText {
 const spans = (parts: readonly (Part | undefined)[]) =>
   parts.map((part) => part && `${part.file}:${part.from}-${part.to}`);
 
-Deno.test("text: background code sleeps, or is started as a thread", () => {
+Deno.test("text: a sender has a call such as Send, and a main loop reads stdin", () => {
   const text = textOf({
     "a.go": `func main() {
 \tgo gossip()
@@ -35,11 +35,6 @@ func idle() {
 \tscan(os.Stdin)
 }`,
   });
-  assertEquals(spans(text.background()), [
-    "a.go:8-9",
-    "a.go:3-5",
-    "a.go:10-12",
-  ]);
   assertEquals(spans(text.senders()), ["a.go:3-5"]);
   assertEquals(spans(text.loops()), ["a.go:13-15"]);
 });
@@ -95,7 +90,7 @@ func g() {
     "b.rs": "pub const RETRIES: u32 = 3;\nconst wait: u32 = 1;",
   });
   const part = text.functionAt({ file: "a.go", line: 8 })!;
-  assertEquals(spans(text.constantsOf(part)), [
+  assertEquals(spans(text.constantsOf(part, () => false)), [
     "a.go:1-1",
     "a.go:3-3",
     "b.rs:1-1",
@@ -127,8 +122,8 @@ Deno.test("text: a line belongs to its outermost branch, which is cut out of its
   assertEquals(spans(text.withoutBranches(partAt(2)!)), ["a.py:2-4"]);
 });
 
-Deno.test("text: the nearest handler wins, and three namesakes say nothing", () => {
-  const handler = "def on_read():\n  a()";
+Deno.test("text: the nearest handler wins, and three of them say nothing", () => {
+  const handler = '@node.on("read")\ndef total():\n  a()';
   const text = textOf({
     "x/a.py": handler,
     "x/b.py": handler,
@@ -142,14 +137,11 @@ Deno.test("text: the nearest handler wins, and three namesakes say nothing", () 
   ], []]);
 });
 
-Deno.test("text: a lambda in a table is a handler, and a bare name is one only with a decorator or without a branch", () => {
+Deno.test("text: a lambda in a table is a handler, but a name alone makes none", () => {
   const handlers = (source: string) =>
     spans(textOf({ "a.py": source }).handlersOf("read", "a.py"));
   assertEquals(handlers('table = {\n  "read": lambda: 1,\n}'), ["a.py:1-3"]);
-  const branch = '\nif kind == "read":\n  a()';
-  assertEquals(handlers(`@handler\ndef read():\n  a()${branch}`), ["a.py:2-3"]);
-  assertEquals(handlers(`def read():\n  a()${branch}`), ["a.py:3-4"]);
-  assertEquals(handlers("def read():\n  a()"), ["a.py:1-2"]);
+  assertEquals(handlers("def read():\n  a()\ndef on_read():\n  a()"), []);
 });
 
 Deno.test("text: after a dot, a name is a method or belongs to another file", () => {

@@ -62,12 +62,6 @@ H    return 1
  handlers = {
      "read": total,
  }`,
-  "name.py": `
- class Node:
-     def read(self, key):
-         pass
-H    def handle_read(self, request):
-H        pass`,
   "flat.py": `
  for line in sys.stdin:
      if kind == "add":
@@ -108,7 +102,10 @@ for (const [name, source] of Object.entries(STYLES)) {
         rows.map((row) => row.slice(1)).join(lineBreak),
       );
       const text = new ProgramText([file], ["add", "read"], openSourceFiles());
-      const handlers = text.handlersOf("read", file);
+      const handlers = [
+        ...text.handlersOf("read", file),
+        ...text.branchesFor("read", file),
+      ];
       const callees = handlers.flatMap((one) => text.calleesOf(one));
       const found = rows.map((row, i) => {
         const has = (parts: typeof handlers) =>

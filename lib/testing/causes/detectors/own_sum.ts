@@ -2,12 +2,7 @@
 import { deltaOf } from "../../checkers/counter_sums.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { possibleAdds } from "../../checkers/reads.ts";
-import {
-  hasArrived,
-  isBetweenNodes,
-  isError,
-  isStore,
-} from "../messages/message.ts";
+import { hasArrived, isBetweenNodes, isError } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import { REACTION_MS } from "../messages/timing.ts";
@@ -42,9 +37,7 @@ export function findOwnSum(subject: Subject): OwnSum | undefined {
   const accesses = selectCounterAccesses(replayStores(table), read, table);
   if (accesses.length > 0) return undefined;
 
-  // A node that calls a store has a design, however badly that works.
-  const callsStore = table.internal.some(({ dest }) => isStore(dest));
-  const isSharing = callsStore || sharesCounts(node, lastAddition, table);
+  const isSharing = sharesCounts(node, lastAddition, table);
   return {
     kind: "no-messages",
     node,

@@ -74,7 +74,9 @@ function splitByType(messages: readonly TracedMessage[]): TracedMessage[][] {
  * Whether the wrong result lacks something. A lost message can't explain any
  * other kind of result.
  */
-function lacksSomething({ problem: { kind, values = [] } }: Subject): boolean {
+export function lacksSomething(
+  { problem: { kind, values = [] } }: Subject,
+): boolean {
   if (kind !== "wrong-sum") {
     return KINDS_WITH_LACK.some((lack) => lack === kind);
   }

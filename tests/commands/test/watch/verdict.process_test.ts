@@ -83,13 +83,11 @@ test("verdict: a story ends with its verdict, except in a watch, whose last line
   );
 });
 
-test("verdict: the last one fits the run that the story describes", async () => {
-  const repeatHeadline = { line: "worse" } as Story["headline"];
-  const lines = await printed(withStory({ repeatHeadline }));
-  assertEquals([lines[0], lines.at(-1)], [
-    "invalid.",
-    "worse (in a second run).",
-  ]);
+test("verdict: the last one repeats the first, even if the story describes a second run", async () => {
+  const aboutRepeat = ["A second run:", "Worse."];
+  const lines = await printed(withStory({ run: "repeat", aboutRepeat }));
+  assertEquals([lines[0], lines.at(-1)], ["invalid.", "invalid."]);
+  assertEquals(lines.filter((line) => aboutRepeat.includes(line)), aboutRepeat);
 });
 
 test("verdict: if only source follows the opening, all of the opening is repeated, even in a watch", async () => {

@@ -101,16 +101,14 @@ Deno.test("story: a repeat that differs is introduced, with its problem if that 
     };
     const other = examined(resultOf(echo, { findings: [finding({ text })] }));
     const story = storyIn(resultOf(echo, failed), {}, { lines, other });
-    return [...story.aboutRepeat, story.repeatHeadline?.line];
+    return story.aboutRepeat;
   };
   assertEquals(aboutRepeat("wrong"), [
-    "The rest describes a second run in virtual time, which failed in the same way.",
-    undefined,
+    "The code and the timeline are from a second run in virtual time, which failed in the same way.",
   ]);
   assertEquals(aboutRepeat("worse", true), [
-    "The rest describes a second run in real time, which failed in the same way:",
+    "The code and the timeline are from a second run in real time, which failed in the same way:",
     "Worse.",
-    "Invalid: worse",
   ]);
 });
 

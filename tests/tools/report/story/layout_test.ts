@@ -54,7 +54,6 @@ Deno.test("layout: the parts of a story have a fixed order", () => {
     "",
     "In the first run:",
     "extra",
-    "A repeat.",
     "",
     "  node.py:13, in third",
     "    12 | def third():",
@@ -67,6 +66,7 @@ Deno.test("layout: the parts of a story have a fixed order", () => {
     "evidence",
     "uncaught",
     "",
+    "A repeat.",
     "The run: 2 nodes",
     "    1.000 s  n0 → n1  tell",
     "",
@@ -82,7 +82,7 @@ Deno.test("layout: the parts of a story have a fixed order", () => {
 Deno.test("layout: without --verbose, one line says what that would add", () => {
   const brief = lines(failure(ALL_PARTS));
   assertEquals(
-    brief.filter((line) => /^(extra|A repeat| {2}other)/.test(line)),
+    brief.filter((line) => /^(extra| {2}other)/.test(line)),
     [],
   );
   assertEquals(brief.at(-1), "--verbose shows 1 other kind of problem.");
