@@ -29,18 +29,18 @@ export function findLinesRunFor(
   table: MessageTable,
   counts: RunCounts,
 ): Place[] {
-  // All code of the set-up runs once, and at nearly the same time.
-  if (message.sentMs < 0) return [];
+  // A node reads its first request only after its start, which may take long.
+  const fits = isSetUpRequest(message, table) ? fitsCount : fitsCountAndTime;
   const nodes = listInputs(message, table, counts);
-  // Unless a node has got such a message, all unused code would fit.
-  const sample = nodes.find(({ settled }) => settled > 0);
-  if (sample === undefined) return [];
-  return [...sample.counts].flatMap(([file, lines]) =>
-    [...lines.keys()]
-      .filter((line) =>
+  const busiest =
+    nodes.toSorted((a, b) => b.arrivedMs.length - a.arrivedMs.length)[0];
+  return [...busiest?.counts ?? []].flatMap(([file, lines]) =>
+    [...lines.values()]
+      .filter(({ line, count }) =>
+        count > 0 &&
         nodes.every((node) => fits(node.counts.get(file)?.get(line), node))
       )
-      .map((line) => ({ file, line }))
+      .map(({ line }) => ({ file, line }))
   );
 }
 
@@ -70,14 +70,31 @@ function listInputs(
   });
 }
 
-/** Whether a line ran once for each of a node's inputs, starting with the first. */
-function fits(
+/** Whether a message is a request such as `init`, which is no client's operation. */
+export function isSetUpRequest(
+  message: TracedMessage,
+  table: MessageTable,
+): boolean {
+  return isClient(message.src) && table.operationOf(message) === undefined;
+}
+
+/** Whether a line ran once for each of a node's inputs. */
+function fitsCount(
   line: LineCount | undefined,
   { arrivedMs, settled }: Inputs,
 ): boolean {
+  const count = line?.count ?? 0;
+  return settled <= count && count <= arrivedMs.length;
+}
+
+/** Whether a line also started to run when the first of those inputs arrived. */
+function fitsCountAndTime(
+  line: LineCount | undefined,
+  inputs: Inputs,
+): boolean {
+  if (!fitsCount(line, inputs)) return false;
   const { count = 0, firstMs } = line ?? {};
-  if (count < settled || count > arrivedMs.length) return false;
-  const [firstArrivalMs] = arrivedMs;
+  const [firstArrivalMs] = inputs.arrivedMs;
   if (count === 0 || firstArrivalMs === undefined) return true;
   // Much other code runs once, too, so only its time can tell it apart.
   if (firstMs === undefined) return count > 1;

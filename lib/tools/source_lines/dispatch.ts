@@ -54,7 +54,7 @@ function extractTest(text: string): string | undefined {
   return BRANCHES.map((pattern) => pattern.exec(text)?.[1]).find(Boolean);
 }
 
-/** Whether a text has a type in any spelling, such as `"commit_offsets"` or `TypeCommitOffsets`. */
+/** Whether a text has a type in any spelling, such as `"commit_offsets"` or `handleCommitOffsets`. */
 export function mentionsType(text: string, type: string): boolean {
   const wanted = normalise(type);
   return text.split(/[^\w-]+/).map(normalise).some((word) =>

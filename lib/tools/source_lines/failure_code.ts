@@ -21,7 +21,8 @@ import type { Stack } from "../languages/shared/observer.ts";
 import { isOwnFile } from "../languages/shared/own_files.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { isWithin, linesOf } from "../source/span.ts";
-import { findLinesRunFor } from "./counted_handlers.ts";
+import { findLinesRunFor, isSetUpRequest } from "./counted_handlers.ts";
+import { mentionsType } from "./dispatch.ts";
 import { Helpers } from "./helpers.ts";
 import { findLeads, type Lead, maySuspectCallees } from "./leads.ts";
 import { failedNodeOf } from "./margin.ts";
@@ -308,6 +309,11 @@ export class FailureCode {
       .flatMap((place) => this.#text.partAt(place) ?? [])
       .filter((part) => part.handles || !this.#helpers.has(part));
     const distinct = withoutDuplicates(parts);
+    // All code of the set-up runs once, so only a name tells its parts apart.
+    if (isSetUpRequest(message, this.#run.table)) {
+      const type = typeLabelOf(message.body);
+      return distinct.filter(({ name = "" }) => mentionsType(name, type));
+    }
     // The others are callees, which only some failures need.
     const callees = distinct.filter((part) => part.handles === undefined)
       .flatMap((part) => this.#text.calleesOf(part))

@@ -3,7 +3,7 @@
  * line, and when it last ran those lines whose time is worth reading.
  */
 import {
-  isInternal,
+  isBetweenNodes,
   type TracedMessage,
 } from "../../testing/causes/messages/message.ts";
 import { REACTION_MS } from "../../testing/causes/messages/timing.ts";
@@ -131,20 +131,22 @@ function createTimeChooser(
   };
 }
 
-/** Lists the lines that have sent to peers or services, if the failure may be a missing message. */
+/** Lists the lines that have called peers, if the failure may be a missing message. */
 function listSendingKeys(
   { table, symptoms }: Repeat,
   senders: Senders,
 ): string[] {
   if (!symptoms.isOmission || symptoms.isFlood) return [];
   const stacks = new Set(
-    table.messages.filter(isCall).map(({ m }) => lookUpSenderStack(m, senders)),
+    table.messages.filter(isCallToPeer).map(({ m }) =>
+      lookUpSenderStack(m, senders)
+    ),
   );
   return [...stacks].flatMap(([call]) => call ? keyOf(call) : []);
 }
 
-function isCall(message: TracedMessage): boolean {
-  return isInternal(message) && message.request === undefined;
+function isCallToPeer(message: TracedMessage): boolean {
+  return isBetweenNodes(message) && message.request === undefined;
 }
 
 /** Keeps one of a function's lines for each time: the first sender, or else the first line. */

@@ -83,6 +83,16 @@ test("counts: a handler must fit the messages of each node", async () => {
   assertEquals(quoted(run)?.includes("def merge(body):"), false);
 });
 
+test("counts: the handler of a set-up request must have run once, and have its name", async () => {
+  const source = `def on_topology(body):
+    peers = body # @topology
+def topology(node):
+    draw(node) # @never
+def create():
+    known = set() # @setup`;
+  assertEquals(quoted(await counted(source, neverTells)), ["def on_topology(body):"]);
+});
+
 const CALLEES = `def on_read(request):
     pick(build(), repair()) # read_ok:1 @read
 def pick(values):
