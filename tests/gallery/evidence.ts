@@ -119,7 +119,9 @@ function falseSource(
   { printed, results }: StoredRun,
   { story, read }: Run,
 ): string[] {
-  const rows = [...printed.matchAll(/^ {2}(?: *[\d,]+×)? *>? +(\d+) \| (.*)/gm)];
+  const rows = [
+    ...printed.matchAll(/^ {2}(?: *[\d,]+×)? *>? +(\d+) \| (.*)/gm),
+  ];
   const explains = /^No (further )?lines|^ {2}(Gyre|This file|A script) /m.test(
     printed,
   );

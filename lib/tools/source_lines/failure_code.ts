@@ -285,7 +285,10 @@ export class FailureCode {
     const similarRequest = answered.find((request) =>
       request.body.type === body.type && isClient(request.src) === isClient(src)
     );
-    const fromStack = this.#findSenders(similarRequest?.reply);
+    // A library may answer `init` by itself, while `main` only waits for it.
+    const fromStack = this.#findSenders(similarRequest?.reply).filter((part) =>
+      part.name !== "main" || this.#counts.phaseOf(part) !== "set-up"
+    );
     const nearFile = fromStack[0]?.file ??
       this.#findMainFile(similarRequest ?? answered.at(-1));
     const type = typeLabelOf(body);
@@ -312,7 +315,9 @@ export class FailureCode {
     // All code of the set-up runs once, so only a name tells its parts apart.
     if (isSetUpRequest(message, this.#run.table)) {
       const type = typeLabelOf(message.body);
-      return distinct.filter(({ name = "" }) => mentionsType(name, type));
+      return distinct.filter(({ name = "" }) =>
+        name !== "__init__" && mentionsType(name, type)
+      );
     }
     // The others are callees, which only some failures need.
     const callees = distinct.filter((part) => part.handles === undefined)

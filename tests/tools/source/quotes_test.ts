@@ -184,7 +184,10 @@ Deno.test("quotes: a block with a line in the timeline gets its room first, but 
   const blocks = [block(1, 60), block(61, 120), block(121, 180)];
   assertEquals(shown([], blocks, text), ["f0: 1-60", "f1: 61-120"]);
   const last = { ...blocks[2]!, isInTimeline: true };
-  assertEquals(shown([], blocks.with(2, last), text), ["f0: 1-60", "f2: 121-180"]);
+  assertEquals(shown([], blocks.with(2, last), text), [
+    "f0: 1-60",
+    "f2: 121-180",
+  ]);
 });
 
 Deno.test("quotes: a partial block shows only its own lines, until its function is needed", () => {
@@ -200,9 +203,12 @@ Deno.test("quotes: a long comment is cut short", () => {
 
 Deno.test("quotes: a block that only returns an error is folded if it never ran, unless it is marked", () => {
   const linesFor = (body: string, count: number | undefined, marked = 5) => {
-    const text = `func f() error {\n\tif err != nil {\n\t\t${body}\n\t}\n\treturn g()\n}`;
+    const text =
+      `func f() error {\n\tif err != nil {\n\t\t${body}\n\t}\n\treturn g()\n}`;
     const source = outlined("a.go", text);
-    const counts: Record<number, number> = count === undefined ? {} : { 3: count };
+    const counts: Record<number, number> = count === undefined
+      ? {}
+      : { 3: count };
     const files = [{ file: "a.go", counts, lastMs: {} }];
     const [quote] = chooseQuotes([mark(marked, { file: "a.go" })], [], {
       sourceAt: () => source,

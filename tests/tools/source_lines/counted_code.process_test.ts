@@ -17,7 +17,8 @@ import {
 import { programIn } from "../../support/source_lines/program.ts";
 
 const folder = temporaryFolder();
-const LONG_COUNTER = "4 --time-limit 5 --recovery-time 5 --node-count 2 --rate 5";
+const LONG_COUNTER =
+  "4 --time-limit 5 --recovery-time 5 --node-count 2 --rate 5";
 
 async function counted(source: string, nodes: FakeProgram, args = BROADCAST) {
   const { stackOf, count } = programIn(folder, source);
@@ -73,7 +74,11 @@ test("counts: code that ran as often, but at other times, is no handler", async 
     }
     return quoted({ ...run, processes: copy })?.includes("def merge(body):");
   };
-  assertEquals([shifted(50), shifted(500), shifted(-5000)], [true, false, false]);
+  assertEquals([shifted(50), shifted(500), shifted(-5000)], [
+    true,
+    false,
+    false,
+  ]);
 });
 
 test("counts: a handler must fit the messages of each node", async () => {
@@ -90,7 +95,9 @@ def topology(node):
     draw(node) # @never
 def create():
     known = set() # @setup`;
-  assertEquals(quoted(await counted(source, neverTells)), ["def on_topology(body):"]);
+  assertEquals(quoted(await counted(source, neverTells)), [
+    "def on_topology(body):",
+  ]);
 });
 
 const CALLEES = `def on_read(request):
@@ -115,7 +122,10 @@ test("counts: a callee is left out if it never ran, or only before the first req
 test("counts: nothing is left out if a node lacks its counts, or their times", async () => {
   const withoutCounts = await counted(CALLEES, ignoresPeers);
   withoutCounts.processes[1]!.report!.counts = undefined;
-  assertEquals(quoted(withoutCounts)?.slice(2), ["def build():", "def repair():"]);
+  assertEquals(quoted(withoutCounts)?.slice(2), [
+    "def build():",
+    "def repair():",
+  ]);
 
   const withoutTimes = await counted(CALLEES, ignoresPeers);
   for (const { report } of withoutTimes.processes) {
@@ -171,7 +181,10 @@ test("counts: of the set-up, a task needs only the lines that give it a time", a
   ]);
   // A variable that changes later has no single definition.
   const changing = TIMER.replace("0.2 # @setup", "0.2 # @add");
-  assertEquals((await setUpLines(changing))?.some(([, isPartial]) => isPartial), false);
+  assertEquals(
+    (await setUpLines(changing))?.some(([, isPartial]) => isPartial),
+    false,
+  );
 });
 
 test("counts: a thread that only runs the handlers is no background sender", async () => {
@@ -246,7 +259,11 @@ test("margin: a task's last run is shown if it has missed some turns, or never w
 
 test("margin: it is dropped if the story keeps a failed run that differs from the repeat", async () => {
   const first = await counted("a() # @any", neverTells);
-  const other = await counted("a() # @any", neverTells, `${BROADCAST} --rate 20`);
+  const other = await counted(
+    "a() # @any",
+    neverTells,
+    `${BROADCAST} --rate 20`,
+  );
   const marginAfter = (run: Repeat) =>
     inFailedRun(first, run, placesOf(run)).margin?.node;
   assertEquals([marginAfter(first), marginAfter(other)], [

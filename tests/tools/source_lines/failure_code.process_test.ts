@@ -231,9 +231,20 @@ test("lines: the blocks that never ran need counts, whose lack is explained if a
     const failed = { first, options: { bin } } as unknown as FailedRun;
     return withUnusedCode(failed, first, openSourceFiles())?.lines.neverRan;
   };
-  assertEquals(unusedWith({ counts: [{ file, lines: [[6, 1], [7, 0], [20, 0]].map(([line, count]) => ({ line, count })) }] }), [
-    { file, line: 7, lastLine: 7, code: "return values" },
-  ]);
+  assertEquals(
+    unusedWith({
+      counts: [{
+        file,
+        lines: [[6, 1], [7, 0], [20, 0]].map(([line, count]) => ({
+          line,
+          count,
+        })),
+      }],
+    }),
+    [
+      { file, line: 7, lastLine: 7, code: "return values" },
+    ],
+  );
   assertEquals(unusedWith({ counts: [], needsTool: "llvm" }), undefined);
   assertEquals(unusedWith({ needsTool: undefined }), undefined);
   assertThrows(() => unusedWith({ needsTool: "llvm" }), NoLines, "tool");

@@ -3,9 +3,7 @@ import { assertEquals } from "@std/assert";
 import { join } from "node:path";
 import { go } from "../../../lib/tools/languages/go/go.ts";
 import { RUNTIMES } from "../../../lib/tools/languages/runtimes.ts";
-import {
-  mentionsType,
-} from "../../../lib/tools/source_lines/dispatch.ts";
+import { mentionsType } from "../../../lib/tools/source_lines/dispatch.ts";
 import {
   type FailedRun,
   keepsProof,

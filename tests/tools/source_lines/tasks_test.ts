@@ -9,8 +9,16 @@ import { outlined } from "../../support/source/sources.ts";
 function tasksOf(file: string, source: string, setUp: number[] = []): string[] {
   const sources = () => outlined(file, source);
   const lines = setUp.map((line) => ({ line, count: 1, lastMs: -1 }));
-  const report = { runtime: "", stacks: [], writes: [], counts: [{ file, lines }] };
-  const counts = new RunCounts({ processes: [{ node: "n0", report }] }, sources);
+  const report = {
+    runtime: "",
+    stacks: [],
+    writes: [],
+    counts: [{ file, lines }],
+  };
+  const counts = new RunCounts(
+    { processes: [{ node: "n0", report }] },
+    sources,
+  );
   return findTasks(new ProgramText([file], [], sources), counts).map((
     { code, start },
   ) => `${code.from}-${code.to}${start ? ` from ${start.from}` : ""}`);

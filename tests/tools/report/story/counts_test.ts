@@ -17,9 +17,16 @@ const SOURCE = `def add(value):
 const sources = sourcesOf({ "node.py": outlined("node.py", SOURCE) });
 const places = [mark(5)];
 
-function marginOf(lastMs: Record<number, number>, isSinceRestart = false): Margin {
+function marginOf(
+  lastMs: Record<number, number>,
+  isSinceRestart = false,
+): Margin {
   const counts = { 2: 1025, 3: 1025, 4: 1, 5: 1024, 6: 1024 };
-  return { node: "n3", isSinceRestart, files: [{ file: "node.py", counts, lastMs }] };
+  return {
+    node: "n3",
+    isSinceRestart,
+    files: [{ file: "node.py", counts, lastMs }],
+  };
 }
 
 const rowsOf = (margin?: Margin) =>
@@ -36,7 +43,10 @@ Deno.test("counts: the terminal shows them where they change, with last runs and
     "           6 |     lock.release()",
     "  The counts say how often n3 ran each line. They appear where they change.",
   ]);
-  assertStringIncludes(rowsOf(marginOf({}, true)).at(-1)!, "since its last restart");
+  assertStringIncludes(
+    rowsOf(marginOf({}, true)).at(-1)!,
+    "since its last restart",
+  );
 });
 
 Deno.test("counts: without any, there is neither a margin nor a legend", () => {
@@ -49,7 +59,14 @@ Deno.test("counts: the report has the same counts, last runs and legend", async 
   const renderer = new ExcerptRenderer(sources, marginOf({ 4: 250 }));
   const { text } = await renderer.render(places);
   const counts = [...text.matchAll(/class="count"[^>]*>([^<]*)/g)];
-  assertEquals(counts.map(([, count]) => count), ["", "1,025×", "", "1×", "1,024×", ""]);
+  assertEquals(counts.map(([, count]) => count), [
+    "",
+    "1,025×",
+    "",
+    "1×",
+    "1,024×",
+    "",
+  ]);
   assertStringIncludes(text, "Line 4 ran once, at 0.25 s.");
   assertStringIncludes(text, "how often n3 ran each line");
 });

@@ -60,7 +60,10 @@ test("story: after a repeat with other messages, the terminal and the report hav
   const problems = { ...repeat.problems, headline: "more" };
   const other = { ...repeat, problems };
   const text = textOf(first.tested, { ...found, other });
-  match(text, /second run in virtual time, which failed in the same way:\nMore\.\n/);
+  match(
+    text,
+    /second run in virtual time, which failed in the same way:\nMore\.\n/,
+  );
   const html = await reportOf(first.tested, { found: { ...found, other } });
   match(html, /are from a second run/);
   for (const rows of [text, rowsOf(html).join()]) {
