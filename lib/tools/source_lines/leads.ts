@@ -186,9 +186,7 @@ function reaperLeads(run: Failed): Lead[] {
  */
 function stalledSenderLeads(run: Failed): Lead[] {
   if (!lacksSomething(run) || run.marks.some(deliversValue)) return [];
-  return isUndelivered(run)
-    ? ["stopped-senders", "senders"]
-    : ["stopped-senders"];
+  return [isUndelivered(run) ? "senders" : "stopped-senders"];
 }
 
 function isUndelivered({ cause }: Failed): boolean {

@@ -15,11 +15,11 @@ import {
   type Senders,
 } from "../diagnosis/analysis/source_lines.ts";
 import type { LineCount } from "../languages/shared/observer.ts";
-import { isWithin } from "../source/span.ts";
 import { lastProcess } from "./observed_run.ts";
 import { keyOf } from "./place_key.ts";
 import type { Repeat } from "./places.ts";
-import type { FileSpan, RunCounts } from "./run_counts.ts";
+import { contains, type Part } from "./program_text.ts";
+import type { RunCounts } from "./run_counts.ts";
 import type { SourceFiles } from "./source_files.ts";
 import { hasStopped, type Series, TIMER_GAPS } from "./stopped.ts";
 
@@ -35,7 +35,7 @@ export interface MarginContext {
   files: SourceFiles;
   senders: Senders;
   /** The code that runs in threads and timers. */
-  background: readonly FileSpan[];
+  background: readonly Part[];
 }
 
 /** A line that has run, and whose times are known. */
@@ -102,8 +102,8 @@ function createTimeChooser(
 
   function isTelling(file: string, timed: TimedLine): boolean {
     if (timed.isSender && timed.lastMs >= 0) return true;
-    const task = background.find((span) =>
-      span.file === file && isWithin(timed.line, span)
+    const task = background.find((part) =>
+      contains(part, { file, line: timed.line })
     );
     if (task === undefined) {
       return timed.count >= REGULAR.count && timed.lastMs >= 0 &&

@@ -19,12 +19,12 @@ import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
 import { isWorthTracing } from "../diagnosis/selection.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
+import { CodeIndex } from "./code_index.ts";
 import { FailureCode } from "./failure_code.ts";
 import { createMargin } from "./margin.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import { keyOf } from "./place_key.ts";
 import { quoter } from "./quoter.ts";
-import { RunCounts } from "./run_counts.ts";
 import { SenderIndex } from "./senders.ts";
 import type { SourceFiles } from "./source_files.ts";
 import { findStuck, findUnreleasedLocks } from "./stuck.ts";
@@ -47,8 +47,8 @@ export function findPlaces(repeat: Repeat, files: SourceFiles): Places {
   const index = new SenderIndex(repeat);
   const { stacks, byMessage } = index.all();
   const run = splitMarksByLine(repeat, { stacks, byMessage });
-  const counts = new RunCounts(run, files);
-  const failureCode = new FailureCode(run, index, counts, files);
+  const code = new CodeIndex(run, index, files);
+  const failureCode = new FailureCode(code);
   const addSourceText = quoter(run, files);
   // A helper's line is shown only if no other line has a part in a message.
   const tellingStacks = stacks.map((stack) => {
@@ -58,7 +58,7 @@ export function findPlaces(repeat: Repeat, files: SourceFiles): Places {
   const senders = { stacks: tellingStacks, byMessage };
   const timeline = run.marks
     .flatMap(({ m }) => lookUpSenderStack(m, senders).slice(0, 1));
-  const background = failureCode.tasks.map(({ code }) => code);
+  const background = failureCode.background.tasks.map((task) => task.code);
 
   /** Adds the source text to each call in an item's stack, and marks the shared calls. */
   function quoteStack<T extends { stack: Stack }>(item: T): T {
@@ -90,7 +90,12 @@ export function findPlaces(repeat: Repeat, files: SourceFiles): Places {
         .filter((block) => block.code),
     },
     senders,
-    margin: createMargin(run, { counts, files, senders, background }),
+    margin: createMargin(run, {
+      counts: code.counts,
+      files,
+      senders,
+      background,
+    }),
   };
 }
 

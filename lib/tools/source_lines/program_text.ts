@@ -12,7 +12,7 @@ import { isNonEmpty } from "../../util/non_empty.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { type Definition, REGISTRATION } from "../source/functions.ts";
 import { essentialLines } from "../source/routine.ts";
-import { linesOf } from "../source/span.ts";
+import { isWithin, linesOf } from "../source/span.ts";
 import { findBranches } from "./dispatch.ts";
 import { keyOf } from "./place_key.ts";
 import type { SourceFiles } from "./source_files.ts";
@@ -75,6 +75,16 @@ export interface CodeLine {
 /** Returns a string that is equal for parts which start at the same line. */
 export function idOf({ file, from }: Part): string {
   return `${file}:${from}`;
+}
+
+/** Keeps the first of the parts that start at the same line. */
+export function withoutDuplicates(parts: readonly Part[]): Part[] {
+  return [...groupBy(parts, idOf).values()].map(([first]) => first);
+}
+
+/** Whether a place is one of a part's lines. */
+export function contains(part: Part, { file, line = 0 }: Place): boolean {
+  return part.file === file && isWithin(line, part);
 }
 
 /**

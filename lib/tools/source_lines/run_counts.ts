@@ -1,13 +1,8 @@
 /** Looks up how often and when the source lines ran in the nodes of a repeat. */
 import type { LineCount } from "../languages/shared/observer.ts";
-import type { Span } from "../source/span.ts";
 import type { ObservedProcess, ObservedRun } from "./observed_run.ts";
+import type { Part } from "./program_text.ts";
 import type { SourceFiles } from "./source_files.ts";
-
-/** Consecutive lines of a file. */
-export interface FileSpan extends Span {
-  file: string;
-}
 
 /** The counts of one process, by file and by line. */
 export type ProcessCounts = ReadonlyMap<string, ReadonlyMap<number, LineCount>>;
@@ -42,10 +37,10 @@ export class RunCounts {
   }
 
   /** Returns the latest phase in which any node ran a function, or a branch of one. */
-  phaseOf(span: FileSpan): Phase {
-    const { functions } = this.#sources(span.file);
+  phaseOf(part: Part): Phase {
+    const { functions } = this.#sources(part.file);
     // The first line may have the count of the definition, and not of the calls.
-    return this.phaseOfLines(span.file, functions.ownLines(span).slice(1));
+    return this.phaseOfLines(part.file, functions.ownLines(part).slice(1));
   }
 
   /** Returns the latest phase in which any node ran one of some lines. */

@@ -2,8 +2,12 @@
  * Finds the tasks in the text of a program. A task is code that runs in a
  * thread, a goroutine or a timer, and so doesn't wait for a message.
  */
-import { isWithin } from "../source/span.ts";
-import type { CodeLine, Part, ProgramText } from "./program_text.ts";
+import {
+  type CodeLine,
+  contains,
+  type Part,
+  type ProgramText,
+} from "./program_text.ts";
 import type { RunCounts } from "./run_counts.ts";
 
 /** Matches a line that starts a thread, a task or a timer. */
@@ -26,10 +30,8 @@ export interface Task {
 export function findTasks(text: ProgramText, counts: RunCounts): Task[] {
   const started = text.linesMatching(STARTS_TASK)
     .flatMap((line) => findStarted(line, text));
-  const isInStarted = ({ file, line }: CodeLine) =>
-    started.some(({ code }) => code.file === file && isWithin(line, code));
   const sleeping = text.linesMatching(SLEEPS)
-    .filter((line) => !isInStarted(line))
+    .filter((line) => !started.some(({ code }) => contains(code, line)))
     .flatMap((line) => text.functionAt(line) ?? [])
     // Such a function has only created the timer of a task.
     .filter((code) => counts.phaseOf(code) !== "set-up")

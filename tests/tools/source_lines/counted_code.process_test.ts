@@ -100,6 +100,18 @@ def create():
   ]);
 });
 
+test("counts: a handler is no callee just because a call has its name", async () => {
+  const source = (runsFor: string) =>
+    `def on_broadcast(self):
+    self.store.read() # @broadcast
+def read(self):
+    if self.values: # @${runsFor}
+        work()`;
+  const quotesRead = async (runsFor: string) =>
+    quoted(await counted(source(runsFor), neverTells))?.includes("def read(self):");
+  assertEquals([await quotesRead("read"), await quotesRead("any")], [false, true]);
+});
+
 const CALLEES = `def on_read(request):
     pick(build(), repair()) # read_ok:1 @read
 def pick(values):

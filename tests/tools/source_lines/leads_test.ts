@@ -26,7 +26,7 @@ async function leadsOf(args: string, program: FakeProgram): Promise<string> {
 Deno.test("leads: if nodes never send, the senders, the write and the set-up are suspects, but the read is not", async () => {
   assertEquals(
     await leadsOf(BROADCAST, neverTells),
-    "stopped-senders, senders, handled broadcast, background, handled topology, handled init, could-send read, sent broadcast_ok, sent broadcast",
+    "senders, handled broadcast, background, handled topology, handled init, could-send read, sent broadcast_ok, sent broadcast",
   );
 });
 
