@@ -7,11 +7,10 @@
  */
 import { typeLabelOf } from "../../testing/causes/messages/message.ts";
 import type { MessageTable } from "../../testing/causes/messages/table.ts";
-import type { Failed } from "../diagnosis/examine.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import { isOwnFile } from "../languages/shared/own_files.ts";
 import { Helpers } from "./helpers.ts";
-import type { ObservedRun } from "./observed_run.ts";
+import type { Repeat } from "./places.ts";
 import { type Part, ProgramText } from "./program_text.ts";
 import { RunCounts } from "./run_counts.ts";
 import type { SenderIndex } from "./senders.ts";
@@ -26,14 +25,14 @@ const MAX_TYPES = 50;
 
 /** The user's code in one repeat. */
 export class CodeIndex {
-  readonly run: ObservedRun & Failed;
+  readonly run: Repeat;
   readonly stacks: SenderIndex;
   readonly text: ProgramText;
   readonly helpers: Helpers;
   readonly counts: RunCounts;
 
   constructor(
-    run: ObservedRun & Failed,
+    run: Repeat,
     stacks: SenderIndex,
     sources: SourceFiles,
   ) {
@@ -83,8 +82,13 @@ export class CodeIndex {
 
   /** Returns the definitions of a part's numbers, including those that only the set-up assigns. */
   constantsOf(part: Part): Part[] {
-    const isFixed = ({ file, from }: Part) =>
-      this.counts.phaseOfLines(file, [from]) === "set-up";
+    const isFixed = ({ file, from: line }: Part) => {
+      const phase = this.counts.phaseOfLines(file, [line]);
+      // A field in a long literal has no count of its own.
+      const around = this.text.functionAt({ file, line });
+      const isInside = phase === "unknown" && around !== undefined;
+      return (isInside ? this.counts.phaseOf(around) : phase) === "set-up";
+    };
     return this.text.constantsOf(part, isFixed).slice(0, MAX_CONSTANTS);
   }
 
@@ -97,7 +101,7 @@ export class CodeIndex {
 }
 
 /** Returns the user's files that any observer, or the failed check, has named. */
-function listOwnFiles({ processes, problem }: ObservedRun & Failed): string[] {
+function listOwnFiles({ processes, problem }: Repeat): string[] {
   const reports = processes.flatMap(({ report }) => report ?? []);
   const files = reports.flatMap(({ files = [], stacks, counts = [] }) => [
     ...files,

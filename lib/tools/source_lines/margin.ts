@@ -47,9 +47,9 @@ interface TimedLine extends Series {
 
 /** Returns the node whose counts explain a failure best. */
 export function failedNodeOf(
-  { stacks, blame, involved, processes }: Repeat,
+  { stuckNode, blame, involved, processes }: Repeat,
 ): string | undefined {
-  return stacks?.node ?? blame?.node ?? involved[0]?.node ??
+  return stuckNode ?? blame?.node ?? involved[0]?.node ??
     processes[0]?.node;
 }
 

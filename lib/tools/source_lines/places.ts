@@ -33,7 +33,10 @@ import { findStuck, findUnreleasedLocks } from "./stuck.ts";
 const MIN_SHARE = 0.02;
 
 /** A failed run with the reports of its observers. */
-export type Repeat = ObservedRun & Failed;
+export interface Repeat extends ObservedRun, Failed {
+  /** The node whose waiting threads the verdict lists. Only the first run has all stacks. */
+  stuckNode?: string | undefined;
+}
 
 /** The source lines of a failure, and the stacks of all messages. */
 export interface Places {

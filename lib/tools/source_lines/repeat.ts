@@ -208,7 +208,7 @@ export function examineRepeat(
   if (!run.processes.some(({ report }) => report)) {
     throw new NoLines({ kind: "no-report" });
   }
-  return { ...run, ...examined, symptoms };
+  return { ...run, ...examined, symptoms, stuckNode: first.stacks?.node };
 }
 
 /**

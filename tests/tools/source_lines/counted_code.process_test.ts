@@ -191,6 +191,8 @@ test("counts: of the set-up, a task needs only the lines that give it a time", a
     ["period = 0.2", true],
     ["Timer(5, target=gossip).start()", true],
   ]);
+  const withoutCount = TIMER.replace("0.2 # @setup", "0.2");
+  assertEquals(await setUpLines(withoutCount), [["period = 0.2", true]]);
   // A variable that changes later has no single definition.
   const changing = TIMER.replace("0.2 # @setup", "0.2 # @add");
   assertEquals(
@@ -231,6 +233,12 @@ test("margin: it has the counts of the blamed node, without the first lines of f
       [node, false, { 2: reads.length, 3: 0 }],
     );
   }
+});
+
+test("margin: a node whose threads are listed matters more than the blamed one", async () => {
+  const run = await counted(CALLEES, neverTells);
+  const nodes = ["n0", "n1"].map((stuckNode) => placesOf({ ...run, stuckNode }).margin?.node);
+  assertEquals(nodes, ["n0", "n1"]);
 });
 
 test("margin: after a restart it says so, and without counts there is none", async () => {

@@ -142,10 +142,10 @@ function linesHtml(
       : "";
     return [
       markup`<div class="line ${tone}" data-line="${at}">${count}<code style="--indent:${indent}">${code}</code></div>`,
+      marks.filter((mark) => lastLineOf(mark) === at).map(remarkHtml),
       lastRun
         ? markup`<div class="remark last-run">Line ${at} ${lastRun}.</div>`
         : "",
-      marks.filter((mark) => lastLineOf(mark) === at).map(remarkHtml),
     ];
   });
 }
