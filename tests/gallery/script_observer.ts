@@ -28,14 +28,19 @@ export class ScriptObserver {
       stacks: [],
       scripts: [],
       isMapped: false,
-      isFinal: true,
     };
     this.#reports.set(folder!, report);
     const indices = new Map<string, number>();
     return {
       loads: (file, code) => {
         // V8 would take the same code from its cache, without new counters.
-        const script = { file, code: code + " ".repeat(++loaded), mapUrl: "" };
+        const padded = code + " ".repeat(++loaded);
+        const script = {
+          scriptId: `${loaded}`,
+          file,
+          code: padded,
+          mapUrl: "",
+        };
         report.scripts.push(script);
         return script.code;
       },
@@ -62,9 +67,11 @@ export class ScriptObserver {
     const counted = scripts.filter(({ url }) => url.endsWith(".cjs"))
       .sort((a, b) => Number(a.scriptId) - Number(b.scriptId));
     for (const [folder, report] of reports.reverse()) {
-      for (const script of report.scripts.toReversed()) {
-        script.functions = counted.pop()?.functions ?? [];
-      }
+      const scripts = report.scripts.toReversed().map(({ scriptId }) => ({
+        scriptId,
+        functions: counted.pop()?.functions ?? [],
+      }));
+      report.coverage = { periods: [{ scripts }], cuts: [] };
       Deno.writeTextFileSync(join(folder, "0.json"), JSON.stringify(report));
     }
   }

@@ -9,10 +9,12 @@ import { STORM_PER_REQUEST } from "../../testing/causes/detectors/storm.ts";
 import { isNeverAnswered } from "../runner/resend.ts";
 import type { TestResult } from "../runner/result.ts";
 import { SAMPLES_CHECK } from "../runner/samples/workload_samples.ts";
+import { findCrash } from "./analysis/node_error.ts";
 import {
   findSilentNode,
   listProblems,
   toFailureKey,
+  withoutNumbers,
 } from "./analysis/problems.ts";
 import { findLockWaits, findTellingStacks } from "./analysis/stuck.ts";
 import type { CheckedLimit, Summary } from "./analysis/summary.ts";
@@ -74,6 +76,11 @@ export function findSymptoms(
 function describeFailure(run: Case, summary: Summary): Symptoms | undefined {
   const { result } = run;
   const { outcome, rejections, looping } = result;
+  const crash = findCrash(result);
+  if (crash) {
+    // With an observer, Node.js adds a column to the place of some errors.
+    return { key: `crash ${withoutNumbers(crash.text).replaceAll(":0", "")}` };
+  }
   const sourceToShow = chooseSourceToShow(run);
   // The run ended before its checks could find or rule out a problem.
   const isCutShort = outcome === "unknown" && listProblems(result).length === 0;

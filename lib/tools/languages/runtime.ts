@@ -544,6 +544,8 @@ export interface ProbedProgram extends NodeCommand {
   readonly source: Source | undefined;
   /** Whether a node has stopped answering. Only then does an observer need to report loops. */
   readonly isStuck?: boolean;
+  /** Whether a node has crashed. Only then does an observer need to explain a crash. */
+  readonly hasCrashed?: boolean | undefined;
   /** Whether a node may still wait for a reply. Only then does an observer need to report waits. */
   readonly mayWait?: boolean;
   readonly isRealTime?: boolean;

@@ -69,6 +69,8 @@ export interface ObserverOptions {
   runtimes: readonly Runtime[];
   /** Whether a node has stopped answering in the failed run. */
   isStuck: boolean;
+  /** Whether a node has crashed in the failed run. */
+  hasCrashed?: boolean;
   /** Whether a node may still wait for a reply. The default is `isStuck`. */
   mayWait?: boolean;
   /** In real time: returns the time for which a node's new input is held back, in ms. */
@@ -148,8 +150,17 @@ export class Observation {
     { bin, args, pace }: TestOptions,
     options: ObserverOptions,
   ) {
-    const { source, runtimes, isStuck, mayWait = isStuck } = options;
-    const program = { bin, args, source, isStuck, mayWait, isRealTime: !pace };
+    const { source, runtimes, isStuck, hasCrashed, mayWait = isStuck } =
+      options;
+    const program = {
+      bin,
+      args,
+      source,
+      isStuck,
+      hasCrashed,
+      mayWait,
+      isRealTime: !pace,
+    };
     this.#folder = folder;
     this.#options = options;
     this.#program = program;

@@ -5,6 +5,7 @@
  */
 import { findUnansweredRequest } from "../../testing/causes/detectors/missing_reply.ts";
 import { typeLabelOf } from "../../testing/causes/messages/message.ts";
+import { findCrash } from "../diagnosis/analysis/node_error.ts";
 import {
   type FrequentLine,
   lookUpSenderStack,
@@ -22,6 +23,7 @@ import type { Place } from "../languages/shared/place.ts";
 import { CodeIndex } from "./code_index.ts";
 import { FailureCode } from "./failure_code.ts";
 import { createMargin } from "./margin.ts";
+import { findNodeEnd } from "./node_end.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import { keyOf } from "./place_key.ts";
 import { quoter } from "./quoter.ts";
@@ -47,6 +49,7 @@ export interface Places {
 
 /** Collects the source lines that a repeat shows. */
 export function findPlaces(repeat: Repeat, files: SourceFiles): Places {
+  if (findCrash(repeat.result)) return findCrashPlaces(repeat, files);
   const index = new SenderIndex(repeat);
   const { stacks, byMessage } = index.all();
   const run = splitMarksByLine(repeat, { stacks, byMessage });
@@ -99,6 +102,18 @@ export function findPlaces(repeat: Repeat, files: SourceFiles): Places {
       senders,
       background,
     }),
+  };
+}
+
+/** A crash is explained by its own lines, and not by those that sent messages. */
+function findCrashPlaces(run: Repeat, files: SourceFiles): Places {
+  const end = findNodeEnd(run, quoter(run, files));
+  const senders = { stacks: [], byMessage: [] };
+  const counts = new RunCounts(run, files);
+  return {
+    lines: { sent: [], frequent: [], stuck: [], neverRan: [], end },
+    senders,
+    margin: createMargin(run, { counts, files, senders, background: [] }),
   };
 }
 

@@ -175,10 +175,11 @@ export async function observe(
  */
 export function chooseObservations(
   { first }: Pick<FailedRun, "first">,
-): Pick<ObserverOptions, "isStuck" | "mayWait"> {
+): Pick<ObserverOptions, "isStuck" | "hasCrashed" | "mayWait"> {
   const isStuck = first.symptoms.silent !== undefined;
   return {
     isStuck,
+    hasCrashed: first.result.crash !== undefined,
     mayWait: isStuck || openRequests(first).length > 0,
   };
 }

@@ -4,11 +4,13 @@ import { FACTS } from "./table.ts";
 /** These need the stacks or the library of a real program, or only `programs/` has such a node. */
 export const KINDS_OF_PROGRAMS = [
   "callback-call",
+  "exit-call",
   "logged-error",
   "mishandled-callback",
   "mutual-wait",
   "needless-wait",
   "nested-lock",
+  "no-catch",
   "node-call",
   "null-reads",
   "pitfall",
@@ -16,6 +18,7 @@ export const KINDS_OF_PROGRAMS = [
   "slow-replies",
   "skip-removed",
   "stacks",
+  "unhandled-rejection",
   "unreleased-lock",
   "waits",
 ] as const;

@@ -24,6 +24,8 @@ export interface SourceLines {
    * line for it.
    */
   uncaught?: Uncaught | undefined;
+  /** The way in which a crashed node has ended, if its log doesn't show that. */
+  end?: NodeEnd | undefined;
   /** The lines that took a lock, and returned without releasing it. */
   unreleased?: { node: string; stack: Stack }[] | undefined;
   /** Whether the repeat was in real time. */
@@ -42,7 +44,7 @@ export function hasPlaces(lines: SourceLines): boolean {
   const { sent, frequent, neverRan, stuck, unreleased = [], functions = [] } =
     lines;
   const lists = [sent, frequent, neverRan, stuck, unreleased, functions];
-  return lists.some((list) => list.length > 0);
+  return lines.end !== undefined || lists.some((list) => list.length > 0);
 }
 
 /** A message of the failure's timeline, and the calls that sent it. */
@@ -126,6 +128,18 @@ export interface Uncaught {
   text: string;
   stack: Stack;
 }
+
+/** The way in which a node has ended itself. */
+export type NodeEnd =
+  /** It has called a function such as `sys.exit`. */
+  | { kind: "exit"; stack: Stack }
+  /** Nothing has handled a rejected promise. The stack has the call that lacks a `catch`, if that is known. */
+  | {
+    kind: "unhandled";
+    stack: Stack;
+    /** Whether the first line of the error's stack threw it, and didn't only create it. */
+    isThrown: boolean;
+  };
 
 /** The reason why a repeat found no lines, or not all of them. */
 export type Lack =

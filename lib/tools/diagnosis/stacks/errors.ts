@@ -12,14 +12,13 @@ import type { NodeErrors } from "../../runner/result.ts";
 import {
   findCrash,
   findDeadThread,
-  findExit,
   findLoggedError,
   findSilencingError,
   hasStack,
   shortened,
 } from "../analysis/node_error.ts";
 import type { Period, SourceMark } from "../story/story.ts";
-import { createNotes, type Note } from "../words/note.ts";
+import type { Note } from "../words/note.ts";
 import { fileAndLine } from "../words/place_words.ts";
 import { stackMarks, unblamed } from "./places.ts";
 import type { StackedRun, StackRule } from "./rule.ts";
@@ -29,25 +28,6 @@ type UntimedError = Omit<ThreadError, "atMs">;
 
 /** An error shows each call of the user's code, up to this many different ones. */
 const MAX_ERROR_CALLS = 30;
-
-/** A node's process has ended. */
-export const CRASH: StackRule = {
-  periods(result) {
-    const verb = result.crash?.isEarlyEnd ? "ends" : "crashes";
-    return errorPeriods(findCrash(result), verb);
-  },
-  places: ({ result }) => crashMarks(findCrash(result)),
-  caveats({ result }, places) {
-    if (!findCrash(result) || places.length > 0) return [];
-    return createNotes(
-      "no-lines",
-      "No lines of your code: Gyre found no stack with them in the node's log.",
-    );
-  },
-  // The exit of a looping node is no crash, because Gyre killed the node.
-  hasLines: ({ result }) =>
-    findExit(result) !== undefined && result.looping === undefined,
-};
 
 /** An error has ended a thread or a task, but not its process. */
 export const UNCAUGHT_ERROR: StackRule = {
@@ -125,7 +105,10 @@ function isElsewhere(run: StackedRun): boolean {
 }
 
 /** Returns the timeline's event for an error, such as "n1 crashes at main.go:12". */
-function errorPeriods(error: ThreadError | undefined, verb: string): Period[] {
+export function errorPeriods(
+  error: ThreadError | undefined,
+  verb: string,
+): Period[] {
   if (error === undefined) return [];
   const { node, atMs: fromMs, stack: [place] = [] } = error;
   const where = place ? ` at ${fileAndLine(place)}` : "";

@@ -5,6 +5,7 @@
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { RUNTIMES } from "../../languages/runtimes.ts";
 import type { Place } from "../../languages/shared/place.ts";
+import { findCrash } from "../analysis/node_error.ts";
 import {
   hasPlaces,
   type Lack,
@@ -25,9 +26,10 @@ const NO_SUSPECT =
  * @param shown The places that the verdict shows, from any source.
  */
 export function explainMissingLines(
-  { lines, awaitsLines, lacksSuspect }: StackedRun,
+  { result, lines, awaitsLines, lacksSuspect }: StackedRun,
   shown: readonly Place[],
 ): Note[] {
+  if (findCrash(result)) return []; // the rule for crashes explains it
   if (lines && lacksSuspect) {
     return createNotes("no-lines", NO_SUSPECT);
   }

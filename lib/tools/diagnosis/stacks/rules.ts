@@ -4,12 +4,8 @@
 import type { StackRule } from "./rule.ts";
 import { MUTUAL_WAIT } from "./mutual_wait.ts";
 import { THREAD_SWITCH } from "./thread_switch.ts";
-import {
-  CRASH,
-  ERROR_ELSEWHERE,
-  LOGGED_ERROR,
-  UNCAUGHT_ERROR,
-} from "./errors.ts";
+import { CRASH } from "./crash.ts";
+import { ERROR_ELSEWHERE, LOGGED_ERROR, UNCAUGHT_ERROR } from "./errors.ts";
 import { FORGOTTEN_LOCK } from "./forgotten_lock.ts";
 import { NESTED_LOCK } from "./nested_lock.ts";
 import { STUCK_THREADS } from "./stuck_threads.ts";

@@ -11,6 +11,7 @@ import type { Summary } from "../analysis/summary.ts";
 import type { EndedRun, Examination } from "../examine.ts";
 import { isReplicatedConflict } from "../replication.ts";
 import { isWorthTracing } from "../selection.ts";
+import { rejectionNotes, withPlaceOfEnd } from "../stacks/crash.ts";
 import { repeatErrorNotes } from "../stacks/errors.ts";
 import type { StackedRun } from "../stacks/rule.ts";
 import { STACK_RULES } from "../stacks/rules.ts";
@@ -70,7 +71,8 @@ export function createStory(
     first: first.result,
   };
   const logs = differingRepeat ? [] : ended.logs.lines; // a repeat keeps no logs
-  const events = selectEvents(run, repeat?.senders, logs);
+  const result = withPlaceOfEnd(run.result, repeat?.lines);
+  const events = selectEvents({ ...run, result }, repeat?.senders, logs);
   const { places, caveats } = applyStackRules(stacked, events.arrows);
   const functions = repeat?.lines.functions ?? [];
   const isValid = summary.verdict === "valid";
@@ -88,7 +90,11 @@ export function createStory(
     run: differingRepeat ? "repeat" : "first",
     aboutRepeat: describeRepeat(first, repeat, options),
     problems: run.problems,
-    notes: [...run.notes, ...repeatErrorNotes(stacked)],
+    notes: [
+      ...run.notes,
+      ...repeatErrorNotes(stacked),
+      ...rejectionNotes(stacked),
+    ],
     size: sizeText(options.nodeIds.length, requests, causedFaults.length),
     title: search?.title,
     ...events,

@@ -1,104 +1,221 @@
 /** Turns V8's block coverage into line counts. */
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { groupBy } from "../../../util/group_by.ts";
-import { textOf } from "../shared/folders.ts";
-import { JAVASCRIPT_NEWLINE } from "../shared/line_breaks.ts";
-import type { LineCounts } from "../shared/observer.ts";
+import type { LineCount, LineCounts } from "../shared/observer.ts";
+import { ScriptText, type Statement } from "./script_text.ts";
 import type { Origin } from "./source_map.ts";
 
-/**
- * Matches a line that only opens a branch. V8 counts it as part of that branch.
- */
-const OPENER = /^[\s}]*(else|case|default|catch|finally)\b/;
-/** The end of a function's signature. */
-const BODY_START = /\)\s*\{|=>|$/;
-/** A line of code, with any of JavaScript's line breaks. */
-const LINE = /.*(\r\n|[^]|$)/g;
+/** A longer period gives its lines no times, in ms. */
+const MAX_PERIOD_MS = 100;
 
-// The coverage of a character in the running code.
-const UNKNOWN = 0;
-const MISSED = 1;
-const RAN = 2;
+/** A part of the running code, and the number of times that it has started. */
+interface Range {
+  startOffset: number;
+  endOffset: number;
+  count: number;
+}
 
-/** A script with V8's coverage. */
-export interface CountedScript {
-  code: string;
-  /** For each line of `code`: the source lines from which its columns come. */
-  origins: readonly Origin[][];
-  /**
-   * Outer functions and ranges come first. A function's first range spans the
-   * whole function.
-   */
-  functions?: {
-    ranges: { startOffset: number; endOffset: number; count: number }[];
+/** The first range spans the whole function. Inner ranges follow outer ones. */
+export interface FunctionCoverage {
+  ranges: readonly Range[];
+  isBlockCoverage?: boolean;
+}
+
+/** The code that ran between two readings of V8's counters. */
+export interface Period {
+  /** The time of the period's first callback, on the machine's clock. */
+  firstMs?: number;
+  lastMs?: number;
+  scripts: readonly {
+    scriptId: string;
+    functions: readonly FunctionCoverage[];
   }[];
 }
 
-/** A word of the user's code, with the coverage of its first character. */
-interface Word {
-  file: string;
-  line: number;
-  coverage: number | undefined;
+/** A position in the running code. Both numbers count from 0. */
+export interface Location {
+  scriptId: string;
+  lineNumber: number;
+  columnNumber: number;
 }
 
-/**
- * Returns the lines that ran and the lines that were missed, for each source
- * file. A line is missed only if no part of it ran.
- */
-export function countsOf(scripts: readonly CountedScript[]): LineCounts[] {
-  const wordsByFile = groupBy(scripts.flatMap(listWords), ({ file }) => file);
-  return [...wordsByFile].map(([file, words]) => countLines(file, words));
+/** The evidence on the code that ran in one process. */
+export interface Coverage {
+  periods: readonly Period[];
+  /** The calls that each error or exit has left, innermost first. It is missing if they are unknown. */
+  cuts?: readonly (readonly Location[])[] | undefined;
 }
 
-function countLines(file: string, words: readonly Word[]): LineCounts {
-  const source = textOf(file).split(JAVASCRIPT_NEWLINE);
-  const linesIn = (coverage: number) =>
-    new Set(
-      words.filter((word) => word.coverage === coverage).map(({ line }) =>
-        line
-      ),
-    );
-  const ran = linesIn(RAN);
-  const unknown = linesIn(UNKNOWN);
-  const missed = [...linesIn(MISSED)].filter((line) =>
-    !ran.has(line) && !unknown.has(line) && !OPENER.test(source[line - 1] ?? "")
+/** A script with the origins of each line of its code. */
+export interface CountedScript {
+  scriptId: string;
+  code: string;
+  origins: readonly Origin[][];
+}
+
+/** The runs of a statement in one period. Periods with no run have none. */
+interface Runs {
+  count: number;
+  period: Period;
+}
+
+/** A statement, with its runs if they are certain. */
+interface Counted {
+  statement: Statement;
+  runs: Runs[] | undefined;
+}
+
+/** The coverage of one function in each period that has any. */
+interface CoveredFunction {
+  whole: Range;
+  readings: (FunctionCoverage & { period: Period })[];
+}
+
+/** The offsets in a function after which V8's counts don't hold. */
+interface Gaps {
+  /** The places at which it has stopped. If they are unknown, it may have stopped anywhere. */
+  cuts: readonly number[] | undefined;
+  miscountedWaits: readonly number[];
+}
+
+/** Returns the counts of each source file. A file may be part of several scripts. */
+export function countsOf(
+  scripts: readonly CountedScript[],
+  coverage: Coverage,
+): LineCounts[] {
+  const counted = scripts.flatMap((script) => countScript(script, coverage));
+  const byFile = groupBy(counted, ({ statement }) => statement.file);
+  return [...byFile].map(([file, inFile]) => ({
+    file,
+    lines: [...groupBy(inFile, ({ statement }) => statement.line)]
+      .flatMap(([line, copies]) => addUp(line, copies) ?? [])
+      .sort((a, b) => a.line - b.line),
+  }));
+}
+
+function addUp(
+  line: number,
+  copies: readonly Counted[],
+): LineCount | undefined {
+  if (copies.some(({ runs }) => runs === undefined)) return undefined;
+  const all = copies.flatMap(({ runs = [] }) => runs);
+  const count = all.reduce((sum, runs) => sum + runs.count, 0);
+  const periods = all.map(({ period }) => period)
+    .sort((a, b) => (a.firstMs ?? 0) - (b.firstMs ?? 0));
+  const [first, last] = [periods[0], periods.at(-1)];
+  return {
+    line,
+    count,
+    ...isShort(first) && { firstMs: first?.firstMs },
+    ...isShort(last) && { lastMs: last?.lastMs },
+  };
+}
+
+function isShort({ firstMs, lastMs }: Partial<Period> = {}): boolean {
+  return firstMs !== undefined && lastMs !== undefined &&
+    lastMs - firstMs <= MAX_PERIOD_MS;
+}
+
+function countScript(script: CountedScript, coverage: Coverage): Counted[] {
+  const { scriptId } = script;
+  const functions = listFunctions(scriptId, coverage.periods);
+  const text = new ScriptText(script, functions.map(({ whole }) => whole));
+  const ownerAt = (offset: number) =>
+    functions.findLast(({ whole }) => contains(whole, offset));
+  const cuts = coverage.cuts?.flatMap((calls) =>
+    findCuts(calls, scriptId, text)
   );
-  return { file, ran: [...ran], missed };
+  const cutsByOwner = cuts && groupBy(cuts, ownerAt);
+  const waitsByOwner = groupBy(text.miscountedWaits(), ownerAt);
+  const byOwner = groupBy(text.statements(), ({ offset }) => ownerAt(offset));
+  return [...byOwner].flatMap(([owner, statements]) => {
+    if (owner === undefined) return [];
+    return countFunction(owner, statements, text, {
+      cuts: cutsByOwner && (cutsByOwner.get(owner) ?? []),
+      miscountedWaits: waitsByOwner.get(owner) ?? [],
+    });
+  });
 }
 
-function listWords(script: CountedScript): Word[] {
-  const { code, origins } = script;
-  const coverages = coverageByCharacter(script);
-  return [...code.matchAll(LINE)].flatMap(({ index: lineStart }, row) =>
-    (origins[row] ?? []).flatMap((origin) => {
-      if (origin.length === 1) return []; // the code is generated
-      const [column, file, line] = origin;
-      const at = lineStart + column;
-      if (!/\w/.test(code.charAt(at))) return [];
-      return { file, line, coverage: coverages[at] };
-    })
-  );
-}
-
-/**
- * Returns the coverage of each character. Inner ranges come later, so they
- * overwrite outer ranges.
- */
-function coverageByCharacter(
-  { code, functions = [] }: CountedScript,
-): Uint8Array {
-  const coverages = new Uint8Array(code.length).fill(UNKNOWN);
-  for (const { ranges } of functions) {
-    for (const { startOffset, endOffset, count } of ranges) {
-      coverages.fill(count > 0 ? RAN : MISSED, startOffset, endOffset);
+/** Lists the functions of a script, outer ones first. V8 leaves out most that did not run in a period. */
+function listFunctions(
+  scriptId: string,
+  periods: readonly Period[],
+): CoveredFunction[] {
+  const functions = new Map<string, CoveredFunction>();
+  for (const period of periods) {
+    const script = period.scripts.find((one) => one.scriptId === scriptId);
+    for (const reading of script?.functions ?? []) {
+      const [whole] = reading.ranges;
+      if (whole === undefined) continue;
+      const key = `${whole.startOffset} ${whole.endOffset}`;
+      getOrInsert(functions, key, () => ({ whole, readings: [] }))
+        .readings.push({ ...reading, period });
     }
-    const [whole] = ranges;
-    if (whole?.count !== 0) continue;
-    // The definition of a function may have run, although nobody has called it.
-    const { startOffset, endOffset } = whole;
-    const signatureLength = code.slice(startOffset, endOffset).search(
-      BODY_START,
-    );
-    coverages.fill(UNKNOWN, startOffset, startOffset + signatureLength);
   }
-  return coverages;
+  return [...functions.values()].sort(({ whole: a }, { whole: b }) =>
+    a.startOffset - b.startOffset || b.endOffset - a.endOffset
+  );
+}
+
+/** Returns the offsets at which an error has left a script. V8 also pauses at a call of `reject`, which returns. */
+function findCuts(
+  calls: readonly Location[],
+  scriptId: string,
+  text: ScriptText,
+): number[] {
+  const own = calls.filter((call) => call.scriptId === scriptId);
+  const offsets = own.map((call) =>
+    text.offsetOf(call.lineNumber, call.columnNumber)
+  );
+  const isRejection = own[0] === calls[0] && text.callsReject(offsets[0] ?? 0);
+  return isRejection ? [] : offsets;
+}
+
+/**
+ * Counts the statements of one function. V8 counts only the start of a block.
+ * So after a cut, a statement has no count until the next counter, unless its
+ * block never started.
+ */
+function countFunction(
+  { whole, readings }: CoveredFunction,
+  statements: readonly Statement[],
+  text: ScriptText,
+  { cuts, miscountedWaits }: Gaps,
+): Counted[] {
+  const lacksBlocks = readings.some(({ isBlockCoverage, ranges }) =>
+    isBlockCoverage === false && ranges[0]?.count
+  );
+  const counters = new Set(
+    readings.flatMap(({ ranges }) => ranges.slice(1))
+      .map(({ startOffset }) => text.nextWord(startOffset)),
+  );
+  // The body of a generator starts at its first step, and not at its call.
+  const firstStep = text.isGenerator(whole.startOffset) &&
+    statements.find(({ opensBlock }) => opensBlock);
+  let isCut = Boolean(firstStep);
+  let isMiscounted = false;
+  let previous = whole.startOffset;
+  return statements.map((statement) => {
+    const { offset, opensBlock, isCountable } = statement;
+    const isPassed = (gap: number) => previous <= gap && gap < offset;
+    isCut ||= cuts?.some(isPassed) ?? true;
+    isMiscounted = !opensBlock &&
+      (isMiscounted || miscountedWaits.some(isPassed));
+    if (counters.has(offset) || (opensBlock && statement !== firstStep)) {
+      isCut = false;
+    }
+    previous = offset;
+    const runs = readings.flatMap(({ ranges, period }) => {
+      const count = ranges.findLast((one) => contains(one, offset))?.count;
+      return count ? { count, period } : [];
+    });
+    const isSure = !lacksBlocks && !isMiscounted &&
+      (!isCut || runs.length === 0);
+    return { statement, runs: isCountable && isSure ? runs : undefined };
+  });
+}
+
+function contains({ startOffset, endOffset }: Range, offset: number): boolean {
+  return startOffset <= offset && offset < endOffset;
 }

@@ -23,11 +23,12 @@ import { FUNCTION_START, type RawReport, translate } from "./report.ts";
 export const observer: Observer = {
   signal: "SIGQUIT",
   isPortable: true,
-  install(folder, { isStuck, mayWait, isRealTime }) {
+  install(folder, { isStuck, hasCrashed, mayWait, isRealTime }) {
     const preload = preloadIn(folder);
     const observerFolder = dirname(preload.file);
     const settings = JSON.stringify({
       isStuck,
+      hasCrashed,
       mayWait,
       isRealTime,
       maxRecorded: MAX_RECORDED,

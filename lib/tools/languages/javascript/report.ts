@@ -8,7 +8,8 @@ import { JAVASCRIPT_NEWLINE } from "../shared/line_breaks.ts";
 import type { Place } from "../shared/place.ts";
 import { textOf } from "../shared/folders.ts";
 import { asHandler, type Report, type Stack } from "../shared/observer.ts";
-import { type CountedScript, countsOf } from "./counts.ts";
+import { countsOf, type Coverage } from "./counts.ts";
+import { findDroppingCall } from "./dropped_promise.ts";
 import { mapOrigins, type Origin, type Script } from "./source_map.ts";
 
 const FUNCTION_KEYWORD = /\bfunction\b/;
@@ -51,11 +52,20 @@ type RawFrame = [file: string, line: number, column: number, isAsync: boolean];
 /** The contents of the file that `embedded/observer/main.cjs` writes. Numbers are indices of stacks. */
 export interface RawReport extends Pick<Report, "runtime" | "writes"> {
   stacks: RawFrame[][];
-  scripts: (Script & Pick<CountedScript, "functions">)[];
+  scripts: (Script & { scriptId: string })[];
   /** Whether the runtime has applied source maps to the stacks, as Deno does. */
   isMapped: boolean;
-  /** Whether the process has ended with this report. */
-  isFinal?: boolean;
+  /** It is missing unless the process has ended with this report. */
+  coverage?: Coverage;
+  /** The calls at the exit. */
+  exit?: number;
+  /** Set if nothing has handled a rejected promise. */
+  rejection?: {
+    /** The calls that created the promise. */
+    created?: number;
+    /** The `await` that has passed the rejection on to it. */
+    awaited?: number;
+  };
   /** The handlers that had not finished. */
   waiting?: number[];
   /** All calls that were still waiting. */
@@ -78,22 +88,35 @@ export function translate(raw: RawReport): Report {
   const scripts = raw.scripts
     .map((script) => ({ ...script, origins: mapOrigins(script) }))
     .filter(hasUserCode);
-  const counts = countsOf(scripts);
-  const files = counts.map(({ file }) => file);
+  const files = [
+    ...new Set(
+      scripts.flatMap(({ origins }) => origins.flat())
+        .flatMap(([, file]) => file ?? []),
+    ),
+  ];
   const stacks = translateStacks(raw, scripts, files);
-  const stackAt = (index: number) => stacks[index] ?? [];
-  const linesUpTo = createSourceReader();
+  const stackAt = (index: number = -1) => stacks[index] ?? [];
+  const readLines = memoized(readWithoutComments);
+  const linesUpTo: SourceReader = ({ file = "", line }) =>
+    readLines(file).slice(0, line).reverse();
+  const linesFrom = ({ file = "", line = 1 }: Place) =>
+    readLines(file).slice(line - 1);
   const waitsAmong = (indices: number[] = []) =>
     indices.map(stackAt).filter((stack) => isAtAwait(stack, linesUpTo));
-  const { handlers = [] } = raw;
-  const areCountsComplete = raw.isFinal &&
-    !scripts.some(({ code }) => STARTS_WORKER.test(code));
+  const { handlers = [], coverage, rejection } = raw;
+  const hasWorkers = scripts.some(({ code }) => STARTS_WORKER.test(code));
+  const exit = stackAt(raw.exit);
+  const call = findDroppingCall(stackAt(rejection?.created), linesFrom) ??
+    stackAt(rejection?.awaited)[0];
   return {
     runtime: raw.runtime,
     writes: raw.writes,
     stacks,
     files,
-    counts: areCountsComplete ? counts : undefined,
+    counts: coverage && !hasWorkers ? countsOf(scripts, coverage) : undefined,
+    exit: exit.length > 0 ? exit : undefined,
+    // A listener for rejections may have called `exit`.
+    unhandled: rejection && exit.length === 0 ? { call } : undefined,
     waiting: keepBlocked(waitsAmong(raw.waiting), linesUpTo),
     parked: waitsAmong(raw.parked),
     handlers: handlers.map(([type, at]) => [type, asHandler(stackAt(at))]),
@@ -199,14 +222,6 @@ function isInUnboundedLoop(lines: LinesUpwards): boolean {
   return false;
 }
 
-/**
- * Creates a reader that reads each file only once, however many calls wait in
- * it.
- */
-function createSourceReader(): SourceReader {
-  const readLines = memoized((file: string) =>
-    textOf(file).replace(/\/\/.*/g, "").split(JAVASCRIPT_NEWLINE)
-  );
-  return ({ file, line }) =>
-    file === undefined ? [] : readLines(file).slice(0, line).reverse();
+function readWithoutComments(file: string): string[] {
+  return textOf(file).replace(/\/\/.*/g, "").split(JAVASCRIPT_NEWLINE);
 }

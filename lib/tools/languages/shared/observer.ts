@@ -62,6 +62,8 @@ export interface Report {
   running?: Stack | undefined;
   /** The calls with which the program has ended itself, such as `sys.exit`. */
   exit?: Stack | undefined;
+  /** Set if a rejected promise has ended the program. `call` is the user's call whose promise lacks a `catch`. */
+  unhandled?: { call: Place | undefined } | undefined;
   /** The calls that took a lock which was never released, although they have returned. */
   unreleased?: readonly Place[] | undefined;
   /** The time at which the program was built, in ms since 1970. Newer source may have other lines. */

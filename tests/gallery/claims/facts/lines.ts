@@ -26,6 +26,7 @@ function allStacks(
   const reports = [
     lines?.stuck,
     lines?.unreleased,
+    lines?.end,
     lines?.uncaught,
     lines?.sent.filter(({ role }) => role === "rejected"),
   ].flat();

@@ -180,6 +180,56 @@ export const THREADS = {
         (place, run, { node }) =>
           run.results.failure?.includes(node) && isInLog(place, run, node),
       ),
+      marksLine(
+        "The error comes from here",
+        (place, run) =>
+          isInLog(
+            place,
+            run,
+            /\bn\d+/.exec(run.results.failure ?? "")?.[0] ?? "",
+          ),
+      ),
+    ],
+  },
+  "exit-call": {
+    fact:
+      "The run ended because of this node, and the repeat's observer saw its exit at this line.",
+    except: "the observer's report",
+    checks: [
+      marksLine(
+        "{node} exited here",
+        (place, { results: { failure, lines } }, { node }) =>
+          failure?.includes(node) && lines?.end?.kind === "exit" &&
+          hasLine(lines.end.stack, place),
+      ),
+    ],
+  },
+  "no-catch": {
+    fact:
+      "The repeat's observer saw that the promise of this call was rejected without a handler.",
+    except: "the observer's report",
+    checks: [
+      marksLine(
+        "This call's promise was rejected, and has no catch",
+        (place, { results: { lines } }) =>
+          lines?.end?.kind === "unhandled" && hasLine(lines.end.stack, place),
+      ),
+    ],
+  },
+  "unhandled-rejection": {
+    fact:
+      "The run ended because of this node, and the repeat's observer saw a rejection without a handler.",
+    except: "the observer's report",
+    checks: [
+      says(
+        "an unhandled rejection ended {node}: a promise was rejected, and nothing handled that.",
+        ({ results: { failure, lines } }, { node }) =>
+          failure?.includes(node) && lines?.end?.kind === "unhandled",
+      ),
+      says(
+        "add .catch(…) to the call, or await it inside try and catch.",
+        ({ results: { lines } }) => lines?.end?.kind === "unhandled",
+      ),
     ],
   },
   "logged-error": {

@@ -1,7 +1,7 @@
 /** The notes, periods and marks that a node's errors and forgotten locks get. */
 import { assertEquals } from "@std/assert";
+import { CRASH } from "../../../../lib/tools/diagnosis/stacks/crash.ts";
 import {
-  CRASH,
   crashMarks,
   ERROR_ELSEWHERE,
   errorMarks,

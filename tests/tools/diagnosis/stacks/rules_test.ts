@@ -341,15 +341,23 @@ Deno.test("stacks: a repeat is needed unless the run already has the failure's l
     examined(resultOf(hang, { findings: [finding()], causes: [], ...changes }))
       .needsLines;
   const threadError = { node: "n0", atMs: 0, text: "boom", stack: [frame(1)] };
+  const crashedIn = (file: string, text: string) => {
+    const result = crashed(text);
+    const stack = [{ file, line: 1 }];
+    return { ...result, crash: { ...result.crash!, stack } };
+  };
   const enough: Partial<TestResult>[] = [
     { threadError },
-    crashed("boom"),
+    crashedIn("main.go", "boom"),
+    crashedIn("node.js", "TypeError: f is not a function"),
     { threadSwitch: switchAt([]) },
     { looping: "n0", stacks: [lockedStacks("n0")] },
     { stacks: [lockedStacks("n0", { unit: "fibre" })] },
   ];
   const lacking: Partial<TestResult>[] = [
     {},
+    crashed("boom"),
+    crashedIn("node.js", "Error: timeout"),
     { threadError: { ...threadError, stack: [] } },
     { threadError: { ...threadError, node: "n1" } },
     { looping: "n0", stacks: [lockedStacks("n0", { running: [] })] },

@@ -17,7 +17,8 @@ import {
 
 function scriptWith(...lines: string[]) {
   const code = lines.join("\n");
-  return { file: join(folderWith({ "a.js": code }), "a.js"), code, mapUrl: "" };
+  const file = join(folderWith({ "a.js": code }), "a.js");
+  return { scriptId: "1", file, code, mapUrl: "" };
 }
 
 function report(fields: Partial<RawReport>) {
@@ -86,47 +87,42 @@ posixTest(
 );
 
 posixTest(
-  "a line is missed if none of it ran, unless it only opens a function or a branch",
+  "a report has counts only if it is final, and no worker may have run code",
   () => {
-    const script = scriptWith(
-      "function f() {",
-      "  a();",
-      "}",
-      "if (x) b();",
-      "else {",
-      "  c();",
-      "}",
-    );
-    const functions = [
-      {
-        ranges: [{ startOffset: 0, endOffset: script.code.length, count: 1 }, {
-          startOffset: script.code.indexOf("b()"),
-          endOffset: script.code.length,
-          count: 0,
-        }],
-      },
-      {
-        ranges: [{
-          startOffset: 0,
-          endOffset: script.code.indexOf("if"),
-          count: 0,
-        }],
-      },
-    ];
-    const scripts = [{ ...script, functions }];
-    assertEquals(report({ scripts, isFinal: true }).counts, [{
+    const script = scriptWith("a();");
+    const ranges = [{ startOffset: 0, endOffset: 4, count: 1 }];
+    const scripts = [script];
+    const periods = [{ scripts: [{ scriptId: "1", functions: [{ ranges }] }] }];
+    const coverage = { periods, cuts: [] };
+    assertEquals(report({ scripts, coverage }).counts, [{
       file: script.file,
-      ran: [4],
-      missed: [2, 6],
+      lines: [{ line: 1, count: 1 }],
     }]);
     assertEquals(report({ scripts }).counts, undefined);
     assertEquals(
-      report({
-        scripts: [...scripts, scriptWith("new Worker(a)")],
-        isFinal: true,
-      }).counts,
+      report({ scripts: [script, scriptWith("new Worker(a)")], coverage })
+        .counts,
       undefined,
     );
+  },
+);
+
+posixTest(
+  "a rejection names the call that keeps its promise, or else the await that passed it on",
+  () => {
+    const script = scriptWith("return new Promise(f);", "rpc();", "await a;");
+    const at = (...lines: number[]): RawReport["stacks"][number] =>
+      lines.map((line) => [script.file, line, 1, false]);
+    const stacks = [at(1, 2), at(1), at(3), []];
+    const unhandled = (fields: Partial<RawReport>) =>
+      report({ scripts: [script], stacks, exit: 3, ...fields }).unhandled;
+    const lineOf = (rejection: RawReport["rejection"] & object) =>
+      unhandled({ rejection })?.call?.line;
+    assertEquals(lineOf({ created: 0, awaited: 2 }), 2);
+    assertEquals(lineOf({ created: 1, awaited: 2 }), 3);
+    assertEquals(unhandled({ rejection: { created: 1 } }), { call: undefined });
+    assertEquals(unhandled({}), undefined);
+    assertEquals(unhandled({ rejection: { created: 0 }, exit: 1 }), undefined);
   },
 );
 

@@ -1,4 +1,4 @@
-/** Gets the user's scripts and their block coverage from V8's inspector. Loading this file starts the counters. */
+/** Talks to V8's inspector, and gets the user's scripts from it. */
 const { callSites, guarded, ownPath } = require("./stacks.cjs");
 
 const session = new (require("node:inspector").Session)();
@@ -7,6 +7,7 @@ const scripts = [];
 const LINE_BREAK = /\r\n|[\r\n\u2028\u2029]/;
 /** Deno's function that delivers the inspector's replies. */
 let deliver;
+let scriptListener;
 
 /** Returns the reply at once. Deno would wait for the next tick, which never comes in an endless loop. */
 function post(method, parameters) {
@@ -22,8 +23,8 @@ function post(method, parameters) {
   return reply;
 }
 
-/** Adds the past and future scripts to `scripts`. Only the first call has an effect. */
-function watchScripts(listener) {
+/** Enables the debugger, which lists the past and future scripts. */
+function enableDebugger() {
   if (session.listenerCount("Debugger.scriptParsed") > 0) return;
   session.on(
     "Debugger.scriptParsed",
@@ -35,11 +36,23 @@ function watchScripts(listener) {
       if (code.startsWith("(gyreMark)")) return;
       const origins = process.versions.deno && originsInDeno(url, code);
       scripts.push({ scriptId, file, code, mapUrl, origins });
-      listener?.(scriptId, code);
+      scriptListener?.(scriptId, code);
     }),
   );
   session.on("Debugger.paused", () => post("Debugger.resume"));
   post("Debugger.enable");
+}
+
+/** Calls a listener with each script of the user that is loaded from now on. */
+function onScript(listener) {
+  scriptListener = listener;
+  enableDebugger();
+}
+
+/** Calls a listener at each pause, before the program goes on. */
+function onPause(listener) {
+  session.on("Debugger.paused", guarded(({ params }) => listener(params)));
+  enableDebugger();
 }
 
 /**
@@ -63,18 +76,13 @@ function originsInDeno(filename, code) {
   });
 }
 
-function countedScripts() {
-  const { result } = post("Profiler.takePreciseCoverage");
-  watchScripts();
-  return scripts.map((script) => ({
-    ...script,
-    functions: result.find(({ scriptId }) => scriptId === script.scriptId)
-      ?.functions,
-  }));
-}
-
 session.connect();
-post("Profiler.enable");
-post("Profiler.startPreciseCoverage", { callCount: true, detailed: true });
 
-module.exports = { countedScripts, LINE_BREAK, post, scripts, watchScripts };
+module.exports = {
+  enableDebugger,
+  LINE_BREAK,
+  onPause,
+  onScript,
+  post,
+  scripts,
+};

@@ -3,7 +3,7 @@
  * in each loop reports it in advance. The report is withdrawn if the loop ends after all.
  */
 const { setImmediate } = require("node:timers");
-const { LINE_BREAK, post, watchScripts } = require("./inspector.cjs");
+const { LINE_BREAK, onScript, post } = require("./inspector.cjs");
 const { guarded, stackIndex } = require("./stacks.cjs");
 
 const LOOP =
@@ -90,7 +90,7 @@ function watchLoop(script, { 1: keyword, index }, report) {
 function watchLoops(save) {
   Object.defineProperty(globalThis, "__gyreListeners", { value: listeners });
   const report = () => save([...suspects.values()].at(-1));
-  watchScripts((scriptId, code) => {
+  onScript((scriptId, code) => {
     for (const loop of code.matchAll(LOOP)) {
       watchLoop({ scriptId, code }, loop, report);
     }

@@ -2,7 +2,7 @@
 const fs = require("node:fs");
 
 /** `../../observer.ts` fills these in. */
-const { isStuck, mayWait, isRealTime, maxRecorded } = "<settings>";
+const { isStuck, hasCrashed, mayWait, isRealTime, maxRecorded } = "<settings>";
 /** Loops may cause many reports, so those have only the first writes. */
 const EARLY_WRITES = 1000;
 const POLL_MS = 20;
@@ -24,7 +24,7 @@ function start() {
   const folder = process.env.GYRE_REPORTS;
   const path = `${folder}/${process.pid}.json`;
   const { guarded, stacks } = require("./stacks.cjs");
-  const { countedScripts, scripts } = require("./inspector.cjs");
+  const { enableDebugger, scripts } = require("./inspector.cjs");
   const writes = require("./writes.cjs").watchWrites(maxRecorded);
   const handlers = require("./library.cjs").watchLibrary();
   const waits = mayWait ? require("./waits.cjs").watchWaits() : () => ({});
@@ -42,15 +42,20 @@ function start() {
       save({ running, writes: writes.slice(0, EARLY_WRITES) })
     );
   }
+  const { watchEnds } = require("./ends.cjs");
+  // This comes last, because code that is loaded later makes each reading slower.
+  const readCoverage = require("./coverage.cjs")
+    .watchCoverage(`${folder}/../clock`);
+  function saveAll(fields) {
+    const coverage = readCoverage();
+    enableDebugger();
+    save({ coverage, writes, ...waits(writes), ...fields });
+  }
+  watchEnds(saveAll, hasCrashed);
   onRequest(
     folder,
     guarded(() => {
-      save({
-        isFinal: true,
-        writes,
-        ...waits(writes),
-        scripts: countedScripts(),
-      });
+      saveAll({});
       // A launcher such as npm must stay until the node has reported.
       if (writes.some(([, text]) => text.startsWith("{"))) {
         process.reallyExit(0);

@@ -1,0 +1,80 @@
+/**
+ * Reads V8's counters, and notes where errors have cut a block short. The counters have no times,
+ * so they are read between callbacks, for one period of Gyre's clock after another.
+ */
+const fs = require("node:fs");
+const { onPause, post } = require("./inspector.cjs");
+const { guarded, ownPath } = require("./stacks.cjs");
+
+/** A reading takes 0.3 ms. So only the first periods are single moments, and later ones grow. */
+const EXACT_PERIODS = 100;
+const GROWTH_MS = 0.1;
+/** A pause at an error takes 1 ms. After this many, the places of errors count as unknown. */
+const MAX_PAUSES = 200;
+
+const periods = [];
+/** The times of the first and the last callback since the counters were read. */
+let firstMs, lastMs;
+/** The positions of the calls that an error has left, or `undefined` if they are unknown. */
+let cuts;
+
+function endPeriod() {
+  const { result } = post("Profiler.takePreciseCoverage");
+  const scripts = result.filter(({ url }) => ownPath(url));
+  // Text needs less memory, so the program collects less garbage.
+  periods.push(JSON.stringify({ firstMs, lastMs, scripts }));
+}
+
+/** Reading the file is a system call that takes no virtual time. */
+function watchClock(path) {
+  const { readSync } = fs;
+  const fd = fs.openSync(path);
+  const clock = new Float64Array(1);
+  const bytes = new Uint8Array(clock.buffer);
+  function readClock() {
+    readSync(fd, bytes, 0, bytes.length, 0);
+    return clock[0];
+  }
+  function beforeCallback() {
+    const nowMs = readClock();
+    const { length } = periods;
+    if (nowMs - firstMs > (length < EXACT_PERIODS ? 0 : length * GROWTH_MS)) {
+      endPeriod();
+      firstMs = nowMs;
+    }
+    lastMs = nowMs;
+  }
+  firstMs = lastMs = readClock();
+  require("node:async_hooks").createHook({ before: guarded(beforeCallback) })
+    .enable();
+}
+
+function watchErrors() {
+  let pauses = 0;
+  cuts = [];
+  onPause(({ callFrames }) => {
+    cuts?.push(callFrames.map(({ location }) => location));
+    if (++pauses < MAX_PAUSES) return;
+    cuts = undefined;
+    post("Debugger.setPauseOnExceptions", { state: "none" });
+  });
+  post("Debugger.setPauseOnExceptions", { state: "all" });
+}
+
+/** Starts the counters. Returns a function that returns the fields for a report. */
+function watchCoverage(clockPath) {
+  post("Profiler.enable");
+  post("Profiler.startPreciseCoverage", { callCount: true, detailed: true });
+  guarded(watchClock)(clockPath);
+  // Deno can't resume from a pause in its own thread.
+  if (!process.versions.deno) watchErrors();
+  return () => {
+    // At an exit, this pause adds the calls that never return.
+    // deno-lint-ignore no-debugger
+    if (cuts) debugger;
+    endPeriod();
+    return { periods: periods.map((text) => JSON.parse(text)), cuts };
+  };
+}
+
+module.exports = { watchCoverage };
