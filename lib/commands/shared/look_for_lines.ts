@@ -54,9 +54,9 @@ export async function lookForLines(
     options: { ...options, pace: options.pace ?? USUAL_PACE },
     source: options.named && sourceAt(options.named.bin),
     holdMs,
-    build(source, purpose) {
+    build(source) {
       describeStep = () => `building ${source.typed}`;
-      return build(source, purpose, () => {});
+      return build(source, "lines", () => {});
     },
     announce(ms, attempts) {
       const times = attempts > 1 ? `, up to ${attempts} times` : "";

@@ -11,7 +11,6 @@ import type { TestOptions } from "../runner/options.ts";
 import { inFailedRun, NO_LINES } from "./in_failed_run.ts";
 import {
   lackOfObserver,
-  lacksCounters,
   listObservableRuntimes,
   needsBuild,
 } from "./observable.ts";
@@ -32,10 +31,10 @@ import { openSourceFiles } from "./source_files.ts";
 import { withUnusedCode } from "./unused_code.ts";
 
 /**
- * The way to repeat a run. All but the first use virtual time: with the same
- * program, or with a new build for "lines" or for "counts".
+ * The way to repeat a run. Two ways use virtual time: with the same program, or
+ * with a new build that contains an observer.
  */
-type Way = "real-time" | "same-program" | Parameters<FailedRun["build"]>[1];
+type Way = "real-time" | "same-program" | "new-build";
 
 /** The lacks after which another way would take too long. */
 const FINAL_LACKS: readonly Lack["kind"][] = ["interrupted", "slow"];
@@ -49,9 +48,8 @@ export async function findLines(
   failed: FailedRun,
   signal: AbortSignal,
 ): Promise<FoundLines> {
-  let found: FoundLines = { lines: NO_LINES };
+  let found: FoundLines;
   let isRealTime: true | undefined;
-  let lack: Lack | undefined;
   try {
     const { way, fallback } = await chooseWayToRepeat(failed);
     if (way === "real-time") isRealTime = true;
@@ -60,11 +58,10 @@ export async function findLines(
       if (fallback === undefined || isFinal) throw error;
       return findLinesIn(fallback, failed, signal);
     });
-    lack = found.lines.lack;
   } catch (error) {
-    lack = lackAfter(error);
+    found = { lines: { ...NO_LINES, lack: lackAfter(error) } };
   }
-  return { ...found, lines: { ...found.lines, isRealTime, lack } };
+  return { ...found, lines: { ...found.lines, isRealTime } };
 }
 
 /**
@@ -105,7 +102,7 @@ async function findLinesIn(
  */
 async function chooseWayToRepeat(
   { first, options: { bin }, source }: FailedRun,
-): Promise<{ way: Way; fallback?: Way | undefined }> {
+): Promise<{ way: Way; fallback?: Way }> {
   const { waitsForLock } = first.symptoms;
   const lack = await lackOfObserver(bin, source);
   if (lack) throw new NoLines(lack);
@@ -113,16 +110,13 @@ async function chooseWayToRepeat(
   if (waitsForLock && !source) throw new NoLines({ kind: "source" });
   const hasVirtualTime = isWebAssembly(bin) || !await lackOfNative();
   if (!source) return { way: hasVirtualTime ? "same-program" : "real-time" };
-  if (listObservableRuntimes(bin, source).some(needsBuild)) {
-    return { way: "lines" };
-  }
   // Without virtual time for the program, the new build is WebAssembly.
-  const fallback = hasVirtualTime ? "same-program" : undefined;
-  if (waitsForLock) return { way: "lines", fallback };
-  if (hasVirtualTime && !lacksCounters(bin, source)) {
-    return { way: "same-program" };
-  }
-  return { way: "counts", fallback };
+  const needsNewBuild = !hasVirtualTime ||
+    listObservableRuntimes(bin, source).some(needsBuild);
+  if (needsNewBuild) return { way: "new-build" };
+  // The same program can't follow its locks, but it still counts its lines.
+  if (waitsForLock) return { way: "new-build", fallback: "same-program" };
+  return { way: "same-program" };
 }
 
 async function repeatIn(
@@ -150,8 +144,8 @@ async function prepareOptions(
   { options, source, build }: FailedRun,
 ): Promise<TestOptions> {
   if (way === "real-time") return { ...options, pace: undefined };
-  if (way === "same-program" || !source) return options;
-  return { ...options, bin: await build(source, way) };
+  const bin = source && way === "new-build" ? await build(source) : options.bin;
+  return { ...options, bin };
 }
 
 /**

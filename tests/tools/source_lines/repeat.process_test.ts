@@ -85,18 +85,14 @@ for (const [elapsedMs, repeats, reason] of CASES) {
 
 /** Returns the builds and the repeats with which Gyre looks for the lines of a Go program, which all pass. */
 async function stepsFor(
-  {
-    hasCounters = false,
-    waitsForLock = false,
-    error = undefined as Error | undefined,
-  },
+  waitsForLock: boolean,
+  error?: Error,
 ): Promise<string[]> {
   const steps: string[] = [];
   await inFolder({ built: "" }, async (folder) => {
     const bin = join(folder, "first");
-    const mark = hasCounters ? "\xffGyre's counters" : "";
     // WebAssembly has virtual time on every system.
-    writeFileSync(bin, `\0asm${mark}`, "latin1");
+    writeFileSync(bin, "\0asm");
     const { result, options } = failedTest();
     const ended = endedRun(result, options);
     const first = examine(ended) as Failed;
@@ -105,8 +101,8 @@ async function stepsFor(
       first: { ...first, symptoms: { ...first.symptoms, waitsForLock } },
       options: { ...options, bin, pace: undefined },
       source: sourceIn(folder, compiler),
-      build(_source, purpose) {
-        steps.push(`build ${purpose}`);
+      build() {
+        steps.push("build");
         return error
           ? Promise.reject(error)
           : Promise.resolve(join(folder, "built"));
@@ -120,25 +116,14 @@ async function stepsFor(
   return steps;
 }
 
-test("repeat: a program with counters is repeated once, and only its locks need a new build", async () => {
-  assertEquals(await stepsFor({ hasCounters: true }), ["play first"]);
-  const [step] = await stepsFor({ hasCounters: true, waitsForLock: true });
-  assertEquals(step, "build lines");
+test("repeat: a Go program is repeated once, without a new build", async () => {
+  assertEquals(await stepsFor(false), ["play first"]);
 });
 
-test("repeat: if a new build doesn't show the failure, the first program is repeated, unless the user has interrupted", async () => {
-  assertEquals(await stepsFor({}), [
-    "build counts",
-    "play built",
-    "play first",
-  ]);
-  assertEquals(await stepsFor({ error: new Error() }), [
-    "build counts",
-    "play first",
-  ]);
-  assertEquals(await stepsFor({ error: new InterruptedBuild() }), [
-    "build counts",
-  ]);
+test("repeat: if the build for locks doesn't show the failure, the first program is repeated, unless the user has interrupted", async () => {
+  assertEquals(await stepsFor(true), ["build", "play built", "play first"]);
+  assertEquals(await stepsFor(true, new Error()), ["build", "play first"]);
+  assertEquals(await stepsFor(true, new InterruptedBuild()), ["build"]);
 });
 
 test("repeat: one that misses a limit again doesn't pass because Gyre has lagged", () => {

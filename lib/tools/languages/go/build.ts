@@ -35,6 +35,7 @@ const DEBUG_FLAGS = ["-gcflags=all=-N -l", "-ldflags=", "-trimpath=false"];
 
 /** The settings that a build reads with `go env`. */
 const SETTINGS = [
+  "GOFLAGS",
   "GOHOSTOS",
   "GOHOSTARCH",
   "GOMOD",
@@ -275,12 +276,17 @@ function chooseToolchain(
 }
 
 function buildFlags(
-  { target, isProbed, output }: Job,
-  { hasExtras }: Attempt,
+  { target, isProbed, output, settings }: Job,
+  { hasExtras, hasCounters }: Attempt,
 ): string[] {
   const flags: string[] = [];
   if (target === "race" && hasExtras) flags.push("-race");
   if (target === "debug") flags.push(...DEBUG_FLAGS);
+  // Linking without DWARF saves the time that adding the counters takes. But the
+  // flag would replace the user's own.
+  if (hasCounters && !settings.GOFLAGS.includes("-ldflags")) {
+    flags.push("-ldflags=-w");
+  }
   // The probe recognizes libraries by their paths.
   if (isProbed) flags.push("-trimpath=false");
   // The state of the repository would change the program, and so its runs.

@@ -63,6 +63,7 @@ async function build(target: Target, options: Options = {}) {
   } = options;
   const folder = folderWith({ "main.go": GO });
   const settings = {
+    GOFLAGS: "",
     GOHOSTOS: "os",
     GOHOSTARCH: "arch",
     GOMOD: "/m/go.mod",
@@ -211,6 +212,17 @@ posixTest(
       (await build("race", { countsLines, failsWith: /^count$/m })).text,
       "go build -race",
     );
+  },
+);
+
+posixTest(
+  "Go: a program with counters has no DWARF, unless the user has flags for the linker",
+  async () => {
+    const commandWith = async (GOFLAGS: string) =>
+      (await build("plain", { countsLines: true, settings: { GOFLAGS } }))
+        .command;
+    assertEquals(await commandWith("-mod=mod"), "go build -ldflags=-w OUT .");
+    assertEquals(await commandWith("-ldflags=-X=a.b=c"), "go build OUT .");
   },
 );
 
