@@ -9,7 +9,10 @@ export const EACH_LANGUAGE: Checks = {
   "lines": {
     does:
       "the source lines behind failures, in each language; needs their compilers",
-    full: tests("tools/source_lines/*.system"),
+    full: tests(
+      "tools/source_lines/*.system",
+      "tools/languages/javascript/counts.system",
+    ),
     // One case for each observer. The gallery and the fast tests have the rules that use their findings.
     shortTests: [
       "(Python|JavaScript|Rust): each message has its true line",
@@ -75,6 +78,7 @@ export const PROGRAMS: Checks = {
       "The short form uses Python 3.9, and the full form each version from 3.8 on. It needs commands such as python3.9, or else micromamba. It installs gevent in dist/pythons/.",
     full: tests(
       "tools/languages/python/styles.system",
+      "tools/languages/python/counts.system",
       "end_to_end/exercise/callbacks.system",
     ),
     reuses: BINARY,

@@ -4,7 +4,7 @@ import type { Place } from "../shared/place.ts";
 
 /** Matches a line that hands its promise to its caller. */
 const PASSES_ON =
-  /\b(return|await)\b|^(export )?(const|let) \w+ = (async )?(\(.*\)|\w+)(: .*)? => [^{]/;
+  /^[^{]*\b(return|await)\b|^(export )?(const|let) \w+ = (async )?(\(.*\)|\w+)(: .*)? => [^{]/;
 /** Matches a line that starts an async function. Its promise is created there. */
 const ASYNC_START = /\basync\b/;
 /** Captures the variable that a line assigns. */

@@ -36,6 +36,7 @@ function watchClock(path) {
     return clock[0];
   }
   function beforeCallback() {
+    if (firstMs === undefined) return;
     const nowMs = readClock();
     const { length } = periods;
     if (nowMs - firstMs > (length < EXACT_PERIODS ? 0 : length * GROWTH_MS)) {
@@ -44,9 +45,22 @@ function watchClock(path) {
     }
     lastMs = nowMs;
   }
+  beforeEachCallback(guarded(beforeCallback));
+  // If a hook is missing, this stays undone, and the periods have no times.
   firstMs = lastMs = readClock();
-  require("node:async_hooks").createHook({ before: guarded(beforeCallback) })
-    .enable();
+}
+
+function beforeEachCallback(listener) {
+  require("node:async_hooks").createHook({ before: listener }).enable();
+  if (!process.versions.deno) return;
+  // In Deno, that hook leaves out promises, and the input of Node's streams.
+  require("node:v8").promiseHooks.onBefore(listener);
+  const { prototype } = require("node:stream").Readable;
+  const { push } = prototype;
+  prototype.push = function (...args) {
+    listener();
+    return push.apply(this, args);
+  };
 }
 
 function watchErrors() {
