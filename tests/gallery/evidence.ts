@@ -1,7 +1,7 @@
 /** The outputs show the marked messages, no problem is printed twice, and advice fits the node's language. */
 import { extname } from "node:path";
-import { isBetweenNodes } from "./claims/queries.ts";
-import type { Run } from "./claims/run.ts";
+import { arrival, isBetweenNodes, isStore } from "./claims/queries.ts";
+import type { Message, Run } from "./claims/run.ts";
 import type { StoredMessage, StoredRun } from "./stored_run.ts";
 
 /** The words that belong to one language, by the extensions of its files. */
@@ -22,6 +22,7 @@ export function falseEvidence(run: StoredRun, described: Run): string[] {
   return [
     ...falseRows(run, described),
     ...missingRows(run, described),
+    ...callsWithoutRequest(described),
     ...hiddenDelays(described),
     ...hiddenFaults(described),
     ...falseSource(run, described),
@@ -84,6 +85,37 @@ function missingRows(
     .map(({ src, dest, body }) => `${src} → ${dest} ${body.type}`)
     .filter((row) => !printed.replace(/ +/g, " ").includes(row))
     .map((row) => `the timeline lacks "${row}"`);
+}
+
+/** A timeline has no room for the requests of a call that may serve more of them. */
+const MAX_OPEN_REQUESTS = 4;
+
+/**
+ * Each call to a store belongs to a request that is shown. A call may have none if
+ * any node has sent its type without an open request, as a timer does.
+ */
+function callsWithoutRequest({ story, messages, nodes }: Run): string[] {
+  const shown = new Set(story.arrows.map(({ m }) => m));
+  const open = new Map(nodes.map((node) => [node, new Set<Message>()]));
+  const backgroundTypes = new Set<unknown>();
+  const alone: Message[] = [];
+  for (const message of messages) {
+    const { m, t, src, dest, body, request } = message;
+    if (request) open.get(src)?.delete(request);
+    else if (body.msg_id != null && arrival(message) < Infinity) {
+      open.get(dest)?.add(message);
+    }
+    if (!isStore(dest) && !nodes.includes(dest)) continue;
+    if (!request && open.get(src)?.size === 0) backgroundTypes.add(body.type);
+    if (!isStore(dest) || !shown.has(m)) continue;
+    const requests = [...open.get(src) ?? []].filter((one) =>
+      arrival(one) <= t
+    );
+    const fits = requests.length > 0 && requests.length <= MAX_OPEN_REQUESTS;
+    if (fits && !requests.some((one) => shown.has(one.m))) alone.push(message);
+  }
+  return alone.filter(({ body }) => !backgroundTypes.has(body.type))
+    .map(({ m }) => `the timeline lacks the request of call ${m}`);
 }
 
 /** A message that takes a second, or never arrives, says so. */

@@ -1,11 +1,15 @@
-/** Recognises a node that passes on a set's values, but has fallen behind. */
+/** Recognizes a node that passes on a set's values, but has fallen behind. */
 import { findMissingAddition } from "../../testing/causes/detectors/missing_value.ts";
 import {
   linkOf,
   type TracedMessage,
 } from "../../testing/causes/messages/message.ts";
 import type { Subject } from "../../testing/causes/messages/subject.ts";
-import { formatPreciseSeconds } from "../../testing/causes/phrases.ts";
+import {
+  formatPreciseSeconds,
+  formatValue,
+  MAX_WORD_LENGTH,
+} from "../../testing/causes/phrases.ts";
 import type { Label } from "../../testing/causes/pointers.ts";
 
 /** A node that sends in batches may keep a value for up to this long. */
@@ -13,16 +17,20 @@ const MAX_BATCH_MS = 2000;
 
 /**
  * Labels a call that is still about values from before the missing one: it has
- * only such values, and is the first to take one of them to its receiver.
+ * only such values, and is the first to take the newest of them to its receiver.
  */
 export function labelBacklog(call: TracedMessage, subject: Subject): Label[] {
-  const { table, history } = subject;
+  const { table, history, isTruncated } = subject;
   const missing = findMissingAddition(subject);
-  if (!missing || call.sentMs <= missing.invokedAt + MAX_BATCH_MS) return [];
-  const carried = history.filter(({ f, value }) =>
-    f === missing.f && table.carries(call, value)
+  if (!missing || isTruncated) return [];
+  if (call.sentMs <= missing.invokedAt + MAX_BATCH_MS) return [];
+  // Each search for a value's carriers reads the whole run, so the payload narrows the values first.
+  const parts = new Set(
+    Object.values(table.payloadOf(call)).flat().map(String),
   );
-  const newest = carried.at(-1);
+  const newest = history.findLast(({ f, value }) =>
+    f === missing.f && parts.has(String(value)) && table.carries(call, value)
+  );
   if (newest === undefined || newest.index >= missing.index) return [];
   const input = table.values.firstArrivalAt(call.src, newest.value);
   const firstCall = [...table.values.findCarriers(newest.value)]
@@ -30,7 +38,8 @@ export function labelBacklog(call: TracedMessage, subject: Subject): Label[] {
   const isBehind = firstCall === call && input !== undefined &&
     input.arrivedMs <= missing.invokedAt;
   if (!isBehind) return [];
+  const value = formatValue(newest.value, MAX_WORD_LENGTH);
   const time = formatPreciseSeconds(input.arrivedMs);
-  const text = `sent late: ${call.src} got ${newest.value} at ${time}`;
+  const text = `sent late: ${call.src} got ${value} at ${time}`;
   return [{ kind: "sent-late", text }];
 }

@@ -43,7 +43,7 @@ export interface Case extends Subject {
   trail: Trail;
   /** The messages that took the contradicted write to other nodes. They replace the trail. */
   copies: readonly Mark[];
-  /** The calls that a service has nearly always refused, unless the run is valid or a node has crashed. */
+  /** The calls that a service has nearly always refused, unless the run is valid, or has a crash or wrong output. */
   refusals?: Refusals | undefined;
   /** The operation for which a node made each call, where that is certain. */
   owners: Owners;
@@ -70,7 +70,7 @@ export function buildCase(result: TestResult): Case {
     !isReplicated({ result, copies });
   const owners = findOwners(subject.table);
   const trail = needsTrail ? followTrail(run, owners) : NO_TRAIL;
-  const refusals = hasFailed && !findExit(result)
+  const refusals = hasFailed && !hasCrashOrWrongOutput
     ? findRefusals(run)
     : undefined;
   return { ...run, result, causes, main, trail, copies, refusals, owners };

@@ -65,7 +65,7 @@ export function markFailure(run: BlamedCase): Mark[] {
   const leads = markLeads(run, evidence);
   const copiesOf = createCopyLookup(table);
   const chosen = chooseMessages(run, { leads, evidence }, copiesOf);
-  for (const m of findServedRequests(chosen, run)) chosen.add(m);
+  for (const m of findServedRequests(chosen, table)) chosen.add(m);
   const context = [...chosen].flatMap((m) => mark(table.at(m), "context"));
   const marks = [
     ...trail.marks,

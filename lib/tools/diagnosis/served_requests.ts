@@ -1,14 +1,19 @@
 /** Completes a timeline with the requests for which its nodes called a service. */
-import type { TracedMessage } from "../../testing/causes/messages/message.ts";
 import {
-  createServingTest,
+  isClient,
+  isStore,
+  type TracedMessage,
+} from "../../testing/causes/messages/message.ts";
+import { guessKeyName } from "../../testing/causes/messages/relevance.ts";
+import {
+  hasKey,
   isSentWhileOpen,
 } from "../../testing/causes/messages/serving.ts";
-import type { Case } from "./case.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import { messageAt } from "./message_at.ts";
 import { findBackgroundTypes } from "./owners.ts";
 
-/** The largest number of requests that are added to a timeline. */
+/** So many more requests fit into a timeline. A call may add more only if it would have none. */
 const MAX_ADDED = 4;
 
 /**
@@ -19,29 +24,34 @@ const MAX_ADDED = 4;
  */
 export function findServedRequests(
   shown: ReadonlySet<number>,
-  { table }: Pick<Case, "table">,
+  table: MessageTable,
 ): number[] {
   const calls = [...shown].map((m) => messageAt(table, m))
     .filter(({ dest }) => table.roleOf(dest) === "service");
   if (calls.length === 0) return [];
   const backgroundTypes = findBackgroundTypes(table);
-  const listServed = (call: TracedMessage) =>
-    table.messages.filter((request) =>
-      isSentWhileOpen(call, request) && table.isRequest(request) &&
-      createServingTest(request, table)(call)
-    ).map(({ m }) => m);
-  // A call without any shown request needs one most.
-  const hasShown = (requests: readonly number[]) =>
-    Number(requests.some((m) => shown.has(m)));
-  const candidates = calls
-    .filter(({ body }) => !backgroundTypes.has(body.type))
-    .map(listServed)
-    .sort((a, b) => hasShown(a) - hasShown(b));
-  let added = new Set<number>();
-  for (const requests of candidates) {
-    const missing = requests.filter((m) => !shown.has(m));
-    const extended = new Set([...added, ...missing]);
-    if (extended.size <= MAX_ADDED) added = extended;
+  const added = new Set<number>();
+  for (const call of calls) {
+    if (backgroundTypes.has(call.body.type)) continue;
+    const requests = listServedRequests(call, table).map(({ m }) => m);
+    const missing = requests.filter((m) => !shown.has(m) && !added.has(m));
+    const hasNoRequest = missing.length === requests.length;
+    const room = hasNoRequest ? MAX_ADDED : MAX_ADDED - added.size;
+    if (missing.length <= room) missing.forEach((m) => added.add(m));
   }
   return [...added];
+}
+
+/** Returns the open requests of a call's node. If a client's request has the call's key, those without it are left out. */
+function listServedRequests(
+  call: TracedMessage,
+  table: MessageTable,
+): TracedMessage[] {
+  const open = table.messages.filter((request) =>
+    isSentWhileOpen(call, request) && table.isRequest(request)
+  );
+  const name = isStore(call.dest) ? guessKeyName(call) : undefined;
+  if (name === undefined) return open;
+  const withKey = open.filter((request) => hasKey(request, name));
+  return withKey.some(({ src }) => isClient(src)) ? withKey : open;
 }

@@ -56,6 +56,7 @@ export function createServingTest(
   };
 }
 
-function hasKey({ body }: TracedMessage, name: string): boolean {
+/** Whether a request names a log or a register. */
+export function hasKey({ body }: TracedMessage, name: string): boolean {
   return containsUnderKey(body, Number(name));
 }

@@ -8,6 +8,7 @@ import { mark } from "../../../testing/causes/rules/marks.ts";
 import {
   type Access,
   findWriteOfSameValue,
+  toStoreKey,
 } from "../../../testing/causes/detectors/stores/accesses.ts";
 import { findWrongValues } from "../../../testing/causes/messages/focus.ts";
 import {
@@ -20,6 +21,7 @@ import {
   containsUnderKey,
   guessKeyName,
   hasData,
+  isCollection,
   toExactContentKey,
 } from "../../../testing/causes/messages/relevance.ts";
 import { createServingTest } from "../../../testing/causes/messages/serving.ts";
@@ -88,25 +90,40 @@ export function callMarks(
   };
 }
 
-/** Marks the successful writes of a value that an operation has sent, and that the problem is about. */
+/**
+ * Marks the writes that stored a value from an operation, if the problem is about
+ * that value. Later writes of the same key may only have kept it.
+ */
 function markContestedWrites(
-  { request, status, index }: HistoryEntry,
+  operation: HistoryEntry,
   calls: readonly TracedMessage[],
   subject: Subject,
 ): Mark[] {
   const { table, problem: { keys: [key] = [] } } = subject;
   const values = findWrongValues(subject)
-    .filter((value) => containsUnderKey(request, key, value));
-  const hasStoredValue = (call: TracedMessage) =>
+    .filter((value) => containsUnderKey(operation.request, key, value));
+  const writes = calls.filter((call) =>
     classifyCall(call) === "write" && call.reply !== undefined &&
-    !table.errorOf(call) &&
-    values.some((value) => contains(listStoredValues(call, table), value));
-  const text = `stored, but operation ${index} then failed`;
-  const label: Label | undefined = status === "ok"
-    ? undefined
-    : { kind: "stored-in-vain", text };
-  // The later writes may only have kept the value.
-  return mark(calls.find(hasStoredValue), "write", { label });
+    !table.errorOf(call) && values.some((value) => addsValue(call, value))
+  );
+  const firstWrites = [...groupBy(writes, toStoreKey).values()]
+    .map(([first]) => first);
+  const hasFailed = table.replyTo(operation)?.body.type === "error";
+  const text = `stored, but operation ${operation.index} then failed`;
+  // Of several writes, one may be a counter that equals the value by chance.
+  const label: Label | undefined = hasFailed && firstWrites.length === 1
+    ? { kind: "stored-in-vain", text }
+    : undefined;
+  return firstWrites.flatMap((write) => mark(write, "write", { label }));
+}
+
+/** Whether a write's new value has a value more often than the one that it replaces, if it names that. */
+function addsValue({ body }: TracedMessage, value: unknown): boolean {
+  const countIn = (part: unknown): number =>
+    isCollection(part)
+      ? Object.values(part).reduce((sum, item) => sum + countIn(item), 0)
+      : Number(part === value);
+  return countIn(body["to"] ?? body["value"]) > countIn(body["from"]);
 }
 
 /** Returns the role of a node's call to a peer or a service. */

@@ -4,119 +4,148 @@
  * additions loses the first kind, and may count the second kind twice.
  */
 import { deltaOf } from "../../../testing/checkers/counter_sums.ts";
-import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import { possibleAdds } from "../../../testing/checkers/reads.ts";
 import { mark } from "../../../testing/causes/rules/marks.ts";
 import {
   hasArrived,
-  isBetweenNodes,
   isLost,
   type TracedMessage,
 } from "../../../testing/causes/messages/message.ts";
-import {
-  hasData,
-  toExactContentKey,
-} from "../../../testing/causes/messages/relevance.ts";
 import type { Subject } from "../../../testing/causes/messages/subject.ts";
+import type { MessageTable } from "../../../testing/causes/messages/table.ts";
+import { REACTION_MS } from "../../../testing/causes/messages/timing.ts";
 import type { Mark } from "../../../testing/causes/pointers.ts";
 import { groupBy } from "../../../util/group_by.ts";
-import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
+import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
+import { listPeerMessagesBefore, readWrongSum, splitByType } from "./losses.ts";
 import { preferRequests } from "./prefer_requests.ts";
+import {
+  type Copies,
+  groupCopies,
+  hasAmount,
+  listAdditionsAt,
+} from "./resent.ts";
 
-/** A message and its resent copies, in the order of their sending. */
-type Copies = NonEmpty<TracedMessage>;
+/** Some messages, in the order of their sending. */
+type Messages = NonEmpty<TracedMessage>;
 
 /** The fate of the messages of one type to one node. */
 export interface Deliveries {
   /** Any of the messages. */
   sample: TracedMessage;
-  /** Whether a message and its resent copies count as one. */
+  /** Whether some messages were recognized as resent copies. They count once. */
   areCopiesJoined: boolean;
   total: number;
-  lost: readonly Copies[];
-  repeated: readonly Copies[];
+  /** The first copy of each message that never arrived. */
+  lost: readonly TracedMessage[];
+  repeated: readonly Repeat[];
+  /**
+   * The messages whose replies were lost, so that their senders may have resent
+   * them. They are listed if the sum is too large, and copies can't be recognized.
+   */
+  unconfirmed: readonly TracedMessage[];
 }
 
-/** Counts the most frequent type of message before a wrong sum, if any of them was lost or repeated. */
-export function countDeliveries(
-  read: HistoryEntry,
-  subject: Subject,
-): Deliveries | undefined {
-  const { problem, table, isTruncated } = subject;
-  const reply = table.replyTo(read);
+/** A message that had arrived several times before the wrong reply. */
+interface Repeat {
+  /** The copy that arrived second. */
+  copy: TracedMessage;
+  arrivals: number;
+}
+
+/** Counts the messages before a wrong sum, if a loss or a repeat among them may explain it. */
+export function countDeliveries(subject: Subject): Deliveries | undefined {
+  const { problem, table, history, isTruncated, operations: [read] } = subject;
+  const reply = read && table.replyTo(read);
   if (problem.kind !== "wrong-sum" || !reply || isTruncated) return undefined;
-  const fromPeers = table.internal.filter((message) =>
-    message.m < reply.m && message.dest === read.node &&
-    isBetweenNodes(message) && hasData(message)
-  );
-  const byType = groupBy(
-    preferRequests(fromPeers, table),
-    ({ body }) => body.type,
-  );
-  const [sent] = [...byType.values()].sort((a, b) => b.length - a.length);
+  const fromPeers = listPeerMessagesBefore(reply, table);
+  const byType = splitByType(preferRequests(fromPeers, table));
+  const sent = selectMainType(byType, table);
   if (sent === undefined) return undefined;
 
-  const bySender = [...groupBy(sent, ({ src }) => src).values()];
-  const [result, least] = problem.values ?? [];
-  const isTooSmall = Number(result) < Number(least);
-  if (isTooSmall && bySender.every(endsWithWholeState)) return undefined;
-  const areCopiesJoined = bySender.every((messages) =>
-    tellsAdditionsApart(messages, subject)
+  const { result, most } = readWrongSum(problem.values ?? []);
+  const isTooLarge = result > most;
+  const groups = groupCopies(sent, table);
+  const areCopiesJoined = groups.length < sent.length;
+  const lost = groups.filter((copies) => copies.every(isLost))
+    .map(([first]) => first);
+  const repeated = groups.flatMap((copies) => findRepeat(copies, reply) ?? []);
+  const unconfirmed = isTooLarge && !areCopiesJoined && sent.length > 1
+    ? sent.filter((message) => hasLostReply(message, table))
+    : [];
+
+  // A peer's whole state makes up for its lost messages.
+  const sendersOfState = new Set(
+    byType.flatMap((
+      messages,
+    ) => [...groupBy(messages, ({ src }) => src).values()])
+      .filter((messages) => endsWithState(messages, table))
+      .map(([{ src }]) => src),
   );
-  const groups = areCopiesJoined
-    ? bySender.flatMap(groupCopies)
-    : sent.map((message): Copies => [message]);
-  const lost = groups.filter((copies) => copies.every(isLost));
-  const repeated = groups.filter((copies) =>
-    listArrivals(copies).filter((ms) => ms <= reply.sentMs).length > 1
-  );
-  if (lost.length + repeated.length === 0) return undefined;
-  const total = groups.length;
-  return { sample: sent[0], areCopiesJoined, total, lost, repeated };
+  const isAddition = ({ src }: TracedMessage) => !sendersOfState.has(src);
+  const canFall = possibleAdds(history).some((entry) => deltaOf(entry) < 0);
+  const mayExplain = isTooLarge
+    ? repeated.length + unconfirmed.length > 0 ||
+      (canFall && lost.some(isAddition))
+    : [...lost, ...repeated.map(({ copy }) => copy)].some(isAddition);
+  if (!mayExplain) return undefined;
+  const [sample, total] = [sent[0], groups.length];
+  return { sample, areCopiesJoined, total, lost, repeated, unconfirmed };
 }
 
-function groupCopies(messages: readonly TracedMessage[]): Copies[] {
-  return [...groupBy(messages, toExactContentKey).values()];
+/** Returns the messages of the type that most often has a payload, which a heartbeat lacks. */
+function selectMainType(
+  byType: readonly Messages[],
+  table: MessageTable,
+): Messages | undefined {
+  const countPayloads = (ofOneType: Messages) =>
+    ofOneType.filter((message) => table.hasPayload(message)).length;
+  return byType.toSorted((a, b) => countPayloads(b) - countPayloads(a))[0];
 }
 
-function listArrivals(copies: Copies): number[] {
-  return copies.filter(hasArrived)
-    .flatMap(({ arrivedMs, againMs = [] }) => [arrivedMs, ...againMs])
-    .sort((a, b) => a - b);
+function findRepeat(
+  copies: Copies,
+  reply: TracedMessage,
+): Repeat | undefined {
+  const arrivals = copies.flatMap((copy) =>
+    [copy.arrivedMs, ...copy.againMs ?? []]
+      .filter((ms) => ms <= reply.sentMs)
+      .map((ms) => ({ copy, ms }))
+  );
+  const [_first, second] = arrivals.sort((a, b) => a.ms - b.ms);
+  return second && { copy: second.copy, arrivals: arrivals.length };
+}
+
+function hasLostReply(message: TracedMessage, table: MessageTable): boolean {
+  const reply = table.firstReplyTo(message);
+  return reply !== undefined && isLost(reply);
 }
 
 /**
- * Whether a sender ended with the same message twice, and both arrived. It then
- * repeats its whole state, which makes up for all losses.
+ * Whether a sender's last message has arrived with its whole state: it has the
+ * sender's total, or repeats the one before although nothing was added.
  */
-function endsWithWholeState(messages: Copies): boolean {
-  const lastTwo = messages.slice(-2);
-  return lastTwo.length === 2 && lastTwo.every(hasArrived) &&
-    groupCopies(lastTwo).length === 1;
+function endsWithState(messages: Messages, table: MessageTable): boolean {
+  const [previous, last] = [messages.at(-2), lastItem(messages)];
+  // An empty batch is repeated, too, but makes up for nothing.
+  if (!hasArrived(last) || !hasAmount(last, table)) return false;
+  const additions = listAdditionsAt(last.src, table)
+    .filter(({ invokedAt }) => invokedAt <= last.sentMs);
+  const total = additions.reduce((sum, entry) => sum + deltaOf(entry), 0);
+  const isPeriodic = previous !== undefined &&
+    last.sentMs > (additions.at(-1)?.invokedAt ?? 0) + REACTION_MS &&
+    table.contentOf(previous) === table.contentOf(last);
+  return isPeriodic || table.carries(last, total);
 }
 
-/**
- * Whether messages with the same content are copies. Two messages such as
- * `{ delta: 1 }` may stand for two additions, unless their sender has used a new
- * content for each addition that changed the sum.
- */
-function tellsAdditionsApart(messages: Copies, { history }: Subject): boolean {
-  const additions = history.filter((entry) =>
-    entry.f === "add" && entry.status === "ok" &&
-    entry.node === messages[0].src && deltaOf(entry) !== 0
-  );
-  return groupCopies(messages).length >= additions.length;
-}
-
-/** Marks the first message that never arrived, and the first that arrived again. */
-export function deliveryMarks({ lost, repeated }: Deliveries): Mark[] {
-  const [firstLost] = lost[0] ?? [];
-  const [copies] = repeated;
-  const arrived = copies?.filter(hasArrived) ?? [];
-  if (!copies || !isNonEmpty(arrived)) return mark(firstLost, "evidence");
-  const text = `arrived ${listArrivals(copies).length} times`;
-  const label = { kind: "arrived-again", text } as const;
+/** Marks an example of each fate. */
+export function deliveryMarks(deliveries: Deliveries): Mark[] {
+  const { lost, repeated: [repeat], unconfirmed } = deliveries;
+  const times = repeat?.arrivals === 2 ? "twice" : `${repeat?.arrivals} times`;
+  const label = { kind: "arrived-again", text: `arrived ${times}` } as const;
   return [
-    ...mark(firstLost, "evidence"),
-    ...mark(arrived[1] ?? arrived[0], "input", { label }),
+    ...mark(repeat?.copy, "input", { label }),
+    ...mark(unconfirmed[0], "input"),
+    ...mark(lost[0], "evidence"),
   ];
 }

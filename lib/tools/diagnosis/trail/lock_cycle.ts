@@ -6,15 +6,21 @@ import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import {
   type Access,
   isConflict,
+  toStoreKey,
 } from "../../../testing/causes/detectors/stores/accesses.ts";
 import { mark } from "../../../testing/causes/rules/marks.ts";
 import type { TracedMessage } from "../../../testing/causes/messages/message.ts";
 import { guessKeyName } from "../../../testing/causes/messages/relevance.ts";
 import { isSentWhileServing } from "../../../testing/causes/messages/serving.ts";
 import type { Subject } from "../../../testing/causes/messages/subject.ts";
+import type { MessageTable } from "../../../testing/causes/messages/table.ts";
 import type { Mark } from "../../../testing/causes/pointers.ts";
 import { groupBy } from "../../../util/group_by.ts";
-import type { NonEmpty } from "../../../util/non_empty.ts";
+import {
+  isNonEmpty,
+  lastItem,
+  type NonEmpty,
+} from "../../../util/non_empty.ts";
 import type { Owners } from "../owners.ts";
 
 /** A lock that one transaction holds, and that the other one fails to get. */
@@ -30,9 +36,8 @@ export interface HeldLock {
 /** The lock of the failed transaction, and that of its rival. */
 export type LockCycle = readonly [own: HeldLock, rivals: HeldLock];
 
-/** A successful write, and the conflicts that it has caused. */
+/** A successful `cas`, and the conflicts that it has caused. */
 interface Contest {
-  key: string;
   taken: TracedMessage;
   refused: readonly TracedMessage[];
 }
@@ -46,89 +51,130 @@ export function findLockCycle(
   const { table, history, operations: [failed] } = subject;
   if (table.dataKind !== "transactions") return undefined;
   if (failed === undefined || failed.status === "ok") return undefined;
-  const contests = listContests(accesses)
-    .filter(({ key }) => keysOf(failed).includes(key));
-  const mayTake = (entry: HistoryEntry, { key, taken }: Contest) =>
-    keysOf(entry).includes(key) && isSentWhileServing(taken, entry, table);
-  const own = contests.filter((contest) => mayTake(failed, contest));
+  const contests = listContests(accesses);
+  const own = contests.filter(({ taken }) => maySend(failed, taken, table));
   const awaited = contests.filter(({ refused }) =>
-    refused.some((call) => isSentWhileServing(call, failed, table))
+    refused.some((call) => maySend(failed, call, table))
   );
   for (const theirs of awaited) {
-    const [rival, other] = history.filter((entry) =>
-      entry !== failed && mayTake(entry, theirs)
+    const rival = history.find((entry) =>
+      entry !== failed && maySend(entry, theirs.taken, table)
     );
-    if (rival === undefined || other !== undefined) continue;
-    const pair = [failed, rival] as const;
-    const cycle = own.map((ours) => toCycle(pair, [ours, theirs], subject))
-      .find((cycle) => cycle !== undefined);
-    // The calls of one node don't say which request they serve.
-    const isOnOneNode = failed.node === rival.node;
-    if (cycle && (!isOnOneNode || locksInOrderOfRequest(owners))) return cycle;
+    if (rival === undefined) continue;
+    const cycle = own
+      .map((ours) => toCycle([failed, rival], [ours, theirs], table))
+      .find((locks) =>
+        locks && involvesNoThird(locks, accesses, subject) &&
+        hasCertainHolders(locks, owners)
+      );
+    if (cycle) return cycle;
   }
   return undefined;
 }
 
-/** Returns the writes after which a `cas` on the same key failed more than once. */
-function listContests(accesses: readonly Access[]): Contest[] {
-  const conflicts = accesses.filter(isConflict);
-  return [...groupBy(conflicts, ({ lastWrite }) => lastWrite)]
-    .flatMap(([write, group]) => {
-      const key = write && guessKeyName(write.request);
-      if (!write || key === undefined || group.length < 2) return [];
-      const refused = group.map(({ request }) => request);
-      return { key, taken: write.request, refused };
-    });
+/** Whether a transaction was open at a call's node, and has the call's key. */
+function maySend(
+  entry: HistoryEntry,
+  call: TracedMessage,
+  table: MessageTable,
+): boolean {
+  return isSentWhileServing(call, entry, table) && positionIn(entry, call) >= 0;
 }
 
-/** Checks that each transaction names its own lock's key first, and keeps failing at the other lock. */
+/** Returns each successful `cas` after which another `cas` on its key failed. */
+function listContests(accesses: readonly Access[]): Contest[] {
+  const conflicts = accesses.filter(isConflict);
+  return [...groupBy(conflicts, ({ lastWrite }) => lastWrite?.request)]
+    .flatMap(([taken, group]) =>
+      taken?.body.type === "cas"
+        ? { taken, refused: group.map(({ request }) => request) }
+        : []
+    );
+}
+
+/** Returns the cycle of two locks, if each transaction kept failing at the other's lock at the same time. */
 function toCycle(
   [first, second]: readonly [HistoryEntry, HistoryEntry],
   [ours, theirs]: readonly [Contest, Contest],
-  { table }: Subject,
+  table: MessageTable,
 ): LockCycle | undefined {
   const bothTaken = Math.max(ours.taken.m, theirs.taken.m);
   const toLock = (
-    [holder, waiter]: readonly [HistoryEntry, HistoryEntry],
-    { key, taken, refused }: Contest,
-    wanted: Contest,
+    holder: HistoryEntry,
+    waiter: HistoryEntry,
+    { taken, refused: all }: Contest,
   ): HeldLock | undefined => {
-    const keys = keysOf(holder);
-    const isTakenFirst = keys.includes(key) &&
-      keys.indexOf(key) < keys.indexOf(wanted.key);
     const heldUntil = table.replyTo(holder)?.m ?? Infinity;
-    const [attempt, ...retries] = refused.filter((call) =>
-      bothTaken < call.m && call.m < heldUntil &&
-      isSentWhileServing(call, waiter, table)
+    const refused = all.filter((call) =>
+      bothTaken < call.m && call.m < heldUntil && maySend(waiter, call, table)
     );
-    if (!isTakenFirst || !attempt || retries.length === 0) return undefined;
-    return { holder, waiter, taken, refused: [attempt, ...retries] };
+    return isNonEmpty(refused) ? { holder, waiter, taken, refused } : undefined;
   };
-  const own = toLock([first, second], ours, theirs);
-  const rivals = toLock([second, first], theirs, ours);
-  return own && rivals && [own, rivals];
+  const own = toLock(first, second, ours);
+  const rivals = toLock(second, first, theirs);
+  if (!own || !rivals || ours === theirs) return undefined;
+  const startsBeforeEnd = (a: HeldLock, b: HeldLock) =>
+    a.refused[0].m < lastItem(b.refused).m;
+  const overlaps = startsBeforeEnd(own, rivals) && startsBeforeEnd(rivals, own);
+  return overlaps ? [own, rivals] : undefined;
 }
 
-/** Whether the calls with a certain owner show that the program takes the keys in the order of a request. */
-function locksInOrderOfRequest(owners: Owners): boolean {
+/** Whether no third transaction may have taken either lock, or made all attempts at it. */
+function involvesNoThird(
+  [own, rivals]: LockCycle,
+  accesses: readonly Access[],
+  { history, table }: Subject,
+): boolean {
+  const thirds = history.filter((entry) =>
+    entry !== own.holder && entry !== rivals.holder
+  );
+  const isFromPair = (call: TracedMessage) =>
+    !thirds.some((entry) => maySend(entry, call, table));
+  const isWanted = ({ taken, waiter }: HeldLock, held: HeldLock) => {
+    const key = toStoreKey(taken);
+    // The first attempts may have failed at an earlier holder's lock.
+    const attempts = accesses
+      .filter((access) => access.storeKey === key && isConflict(access))
+      .map(({ request }) => request)
+      .filter((call) => maySend(waiter, call, table));
+    // The next step after taking a lock belongs to that lock's holder.
+    return attempts.some(({ after }) => after === held.taken.reply) ||
+      attempts.slice(0, 1).some(isFromPair);
+  };
+  return isFromPair(own.taken) && isFromPair(rivals.taken) &&
+    isWanted(own, rivals) && isWanted(rivals, own);
+}
+
+/**
+ * Whether it is clear which transaction holds which lock. The calls of one node
+ * don't say which request they serve. There, each transaction must name its own
+ * lock first, and the program must take its locks in that order.
+ */
+function hasCertainHolders([own, rivals]: LockCycle, owners: Owners): boolean {
+  if (own.holder.node !== rivals.holder.node) return true;
   const writes = [...owners].filter(([{ body }]) => body.type === "cas");
-  const transactions = [...groupBy(writes, ([, owner]) => owner)]
-    .filter(([owner]) => keysOf(owner).length > 1);
-  return transactions.length > 0 && transactions.every(([owner, calls]) => {
-    const request = keysOf(owner);
-    const names = new Set(calls.map(([call]) => guessKeyName(call) ?? ""));
-    const positions = [...names].map((name) => request.indexOf(name))
-      .filter((position) => position >= 0);
-    return positions.every((position, i) =>
-      position > (positions[i - 1] ?? -1)
+  return isInOrderOf(own.holder, [own.taken, rivals.taken]) &&
+    isInOrderOf(rivals.holder, [rivals.taken, own.taken]) &&
+    [...groupBy(writes, ([, owner]) => owner)].every(([owner, calls]) =>
+      isInOrderOf(owner, calls.map(([call]) => call))
     );
-  });
 }
 
-/** Returns the distinct keys of a transaction, in the order of its steps. */
-function keysOf({ value }: HistoryEntry): string[] {
+/** Whether the first calls for a transaction's keys have the order of its steps. */
+function isInOrderOf(
+  entry: HistoryEntry,
+  calls: readonly TracedMessage[],
+): boolean {
+  const positions = new Set(calls.map((call) => positionIn(entry, call)));
+  return [...positions].filter((position) => position >= 0)
+    .every((position, i, all) => position > (all[i - 1] ?? -1));
+}
+
+/** Returns the index of a transaction's first step with a call's key, or -1. */
+function positionIn({ value }: HistoryEntry, call: TracedMessage): number {
   const steps: unknown[][] = Array.isArray(value) ? value : [];
-  return [...new Set(steps.map(([, key]) => `${key}`))];
+  const name = guessKeyName(call);
+  return steps.findIndex(([, key]) => `${key}` === name);
 }
 
 /** Marks the calls that took both locks, and the first attempt that failed at each. */
@@ -136,7 +182,7 @@ export function lockCycleMarks(cycle: LockCycle): Mark[] {
   return cycle.flatMap(({ holder, waiter, taken, refused }) => {
     const [attempt, ...retries] = refused;
     const holds = `taken for operation ${holder.index}`;
-    const waits = `refused for operation ${waiter.index}`;
+    const waits = `wanted by operation ${waiter.index}`;
     return [
       ...mark(attempt, "write", {
         label: { kind: "lock", text: waits },

@@ -24,6 +24,7 @@ import type { MessageTable } from "../../../testing/causes/messages/table.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import { preferRequests } from "./prefer_requests.ts";
+import { groupById } from "./resent.ts";
 
 /** The problems in which a result lacks something that a peer may have sent. */
 const KINDS_WITH_LACK: readonly FindingKind[] = [
@@ -54,10 +55,7 @@ export function findLosses(
   subject: Subject,
 ): Losses | undefined {
   if (!lacksSomething(subject)) return undefined;
-  const fromPeers = subject.table.internal.filter((message) =>
-    message.m < reply.m && message.dest === operation.node &&
-    isBetweenNodes(message) && hasData(message)
-  );
+  const fromPeers = listPeerMessagesBefore(reply, subject.table);
   const candidates = selectRelevant(fromPeers, subject)
     .flatMap(splitByType)
     .flatMap((ofOneType) =>
@@ -66,7 +64,21 @@ export function findLosses(
   return candidates.find(({ isFinal }) => isFinal) ?? candidates[0];
 }
 
-function splitByType(messages: readonly TracedMessage[]): TracedMessage[][] {
+/** Returns the messages with data that peers had sent to a node before its reply. */
+export function listPeerMessagesBefore(
+  reply: TracedMessage,
+  table: MessageTable,
+): TracedMessage[] {
+  return table.internal.filter((message) =>
+    message.m < reply.m && message.dest === reply.src &&
+    isBetweenNodes(message) && hasData(message)
+  );
+}
+
+/** Returns one list for each type of message. */
+export function splitByType(
+  messages: readonly TracedMessage[],
+): NonEmpty<TracedMessage>[] {
   return [...groupBy(messages, ({ body }) => body.type).values()];
 }
 
@@ -85,7 +97,7 @@ export function lacksSomething(
 }
 
 /** Names the values of a "wrong-sum" problem: a read's result, and the range of the allowed sums. */
-function readWrongSum(
+export function readWrongSum(
   [result, least, most]: readonly unknown[],
 ): { result: number; least: number; most: number } {
   return { result: Number(result), least: Number(least), most: Number(most) };
@@ -204,18 +216,21 @@ function compareWithLaterMessages(
 
 /**
  * Finds the messages of which all copies were lost, if they add up to the
- * missing amount when each counts once. A copy repeats the `msg_id`.
+ * missing amount when each counts once. A copy repeats an id in its data, or the
+ * `msg_id`.
  */
 function findSumWithoutCopies(
   sent: readonly TracedMessage[],
   subject: Subject,
 ): Omit<Losses, "isFinal"> | undefined {
+  if (subject.problem.kind !== "wrong-sum") return undefined;
   // A message without an id is a group of its own.
   const copyKeyOf = (message: TracedMessage) =>
     isNonZeroId(message.body.msg_id)
       ? `${message.src} ${message.body.msg_id}`
       : message;
-  const groups = [...groupBy(sent, copyKeyOf).values()];
+  const groups = groupById(sent, subject.table) ??
+    [...groupBy(sent, copyKeyOf).values()];
   const lostGroups = groups.filter((copies) => copies.every(isLost));
   const messages = lostGroups.flat().sort(bySendOrder);
   if (!isNonEmpty(messages)) return undefined;

@@ -72,7 +72,7 @@ export function followTrail(subject: Subject, owners: Owners): Trail {
   const losses = excess ? undefined : findLosses(wrong, reply, subject);
   const lost = losses ? markLosses(losses) : [];
   const finalLosses = losses?.isFinal ? lost : [];
-  const deliveries = countDeliveries(operations[0] ?? wrong, subject);
+  const deliveries = countDeliveries(subject);
   // Final losses say more than a count, unless they leave out repeated messages.
   const prefersLosses = losses?.isFinal &&
     (losses.sum !== undefined || !deliveries?.repeated.length);

@@ -29,22 +29,27 @@ function describeLosses({ messages: [first], count, sum }: Losses): string {
 }
 
 function describeDeliveries(deliveries: Deliveries): string {
-  const { sample, areCopiesJoined, total, lost, repeated } = deliveries;
-  const countOf = ({ length }: readonly unknown[]) =>
-    length === 0 ? "none" : formatThousands(length);
-  const kind = `${areCopiesJoined ? "different " : ""}${formatType(sample)}`;
-  const messages = `${kind} message${total === 1 ? "" : "s"}`;
-  const never = lost.length === 0
-    ? "all arrived"
-    : `${countOf(lost)} never arrived`;
-  const again = `${countOf(repeated)} arrived more than once`;
-  // A message that has never arrived may have been resent with the same content.
-  const fates = areCopiesJoined || repeated.length > 0
-    ? `${never}, and ${again}`
-    : never;
-  return `of ${
+  const { sample, areCopiesJoined, total, lost, repeated, unconfirmed } =
+    deliveries;
+  const [type, { dest }] = [formatType(sample), sample];
+  if (total === 1) {
+    const fate = lost.length > 0 ? "never arrived" : "arrived more than once";
+    return `the only ${type} message to ${dest} ${fate}.`;
+  }
+  const count = ({ length }: readonly unknown[]) => formatThousands(length);
+  const different = areCopiesJoined ? " different" : "";
+  let text = `of ${
     formatThousands(total)
-  } ${messages} to ${sample.dest}, ${fates}.`;
+  }${different} ${type} messages to ${dest}, `;
+  text += lost.length === 0 ? "all arrived" : `${count(lost)} never arrived`;
+  if (repeated.length > 0) {
+    text += `, and ${count(repeated)} arrived more than once`;
+  }
+  if (unconfirmed.length === 0) return `${text}.`;
+  const replies = unconfirmed.length === 1
+    ? "its reply was"
+    : "their replies were";
+  return `${text}. ${count(unconfirmed)} arrived, but ${replies} lost.`;
 }
 
 function describeLockCycle([own, rivals]: LockCycle): string {

@@ -93,7 +93,17 @@ export const COUNTS = {
       'The peers sent so many messages before the wrong reply, with these fates. "Different" counts equal messages of a sender once.',
     checks: [
       says(
-        'of {total} [{unit} ]"{type}" message[s] to {dest}, <all arrived|{lost} never arrived>[, and <none|{again}> arrived more than once][. {unconfirmed} arrived, but <its reply was|their replies were> lost]',
+        'the only "{type}" message to {dest} {fate}',
+        (run, { type, dest, fate }) => {
+          const [copies, other] = copiesAmong(inputsOf(run, dest, type));
+          if (!copies || other) return false;
+          return copies.every(isLost)
+            ? fate === "never arrived"
+            : fate === "arrived more than once" && countArrivals(copies) > 1;
+        },
+      ),
+      says(
+        'of {total} [{unit} ]"{type}" messages to {dest}, <all arrived|{lost} never arrived>[, and {again} arrived more than once][. {unconfirmed} arrived, but <its reply was|their replies were> lost]',
         (run, { total, unit, type, dest, lost, again, unconfirmed }) => {
           const inputs = inputsOf(run, dest, type);
           const groups = unit === "different"
@@ -150,7 +160,7 @@ export const COUNTS = {
         (call, run, { op }) => isOk(call) && mayLockFor(call, op, run),
       ),
       labels(
-        "refused for operation {op}",
+        "wanted by operation {op}",
         (call, run, { op }) => isRefused(call) && mayLockFor(call, op, run),
       ),
     ],

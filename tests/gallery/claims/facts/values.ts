@@ -5,6 +5,7 @@ import {
   arrival,
   asked,
   carries,
+  copiesAmong,
   crashAt,
   hasArrived,
   isBetweenNodes,
@@ -96,9 +97,12 @@ export function lostAmount(
     inputs,
     ({ src, body }) => `${src} ${body.msg_id}`,
   );
-  const neverArrived = [...copies.values()].filter((all) => all.every(isLost))
-    .flatMap((all) => all.slice(0, 1));
-  const lost = [inputs.filter(isLost), neverArrived].find((messages) =>
+  const neverArrived = [[...copies.values()], copiesAmong(inputs)].map((
+    groups,
+  ) =>
+    groups.filter((all) => all.every(isLost)).flatMap((all) => all.slice(0, 1))
+  );
+  const lost = [inputs.filter(isLost), ...neverArrived].find((messages) =>
     Object.keys(messages[0]?.plain ?? {})
       .some((field) => sumOf(messages, field) === missing)
   );

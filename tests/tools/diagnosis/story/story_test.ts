@@ -30,7 +30,7 @@ const storyIn = (
   diagnose({ ...endedRun(result, options), ...facts }, found).diagnosis.story;
 
 Deno.test("arrows: a store's messages have few names, and its errors have a meaning", () => {
-  const script: Script = (run) =>
+  const script: Script = (run) => {
     run.operation({ f: "add", final: true }, () => {
       run.call("n0", "lin-kv", { type: "read", key: "k" }, { value: 1 });
       run.call(
@@ -40,6 +40,9 @@ Deno.test("arrows: a store's messages have few names, and its errors have a mean
         errorBody(22),
       );
     });
+    // A store that refuses all writes would share the blame.
+    run.call("n1", "lin-kv", { type: "write", key: "k", value: 2 });
+  };
   const { arrows } = storyIn(resultOf(script, failed));
   assertEquals(
     arrows.slice(1, 5).map(({ fields, meaning }) => meaning ?? fields),

@@ -32,7 +32,8 @@ const sendsDeltas = (times: number, factor = 1): FakeProgram => (node) => {
 Deno.test("trail: lost messages are shown if their copies were lost, too", async () => {
   const twice = await testProgram(COUNTER, sendsDeltas(2));
   match(twice.text, /bump .*\s+← lost, and \d+ more like it/);
-  match(twice.text, /were lost, and no copy arrived/);
+  match(twice.text, /4 "bump" messages to n0 were lost. .* the missing 4/);
+  doesNotMatch(twice.text, /arrived twice/);
 });
 
 Deno.test("trail: losses are not shown beside a sum that is too large", async () => {
