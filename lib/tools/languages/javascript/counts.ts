@@ -5,9 +5,6 @@ import type { LineCount, LineCounts } from "../shared/observer.ts";
 import { ScriptText, type Statement } from "./script_text.ts";
 import type { Origin } from "./source_map.ts";
 
-/** A longer period gives its lines no times, in ms. */
-const MAX_PERIOD_MS = 100;
-
 /** A part of the running code, and the number of times that it has started. */
 interface Range {
   startOffset: number;
@@ -23,9 +20,8 @@ export interface FunctionCoverage {
 
 /** The code that ran between two readings of V8's counters. */
 export interface Period {
-  /** The time of the period's first callback, on the machine's clock. */
-  firstMs?: number;
-  lastMs?: number;
+  /** The times of the period's first and last callback, in ms on the machine's clock. */
+  times?: readonly [first: number, last: number];
   scripts: readonly {
     scriptId: string;
     functions: readonly FunctionCoverage[];
@@ -100,20 +96,14 @@ function addUp(
   if (copies.some(({ runs }) => runs === undefined)) return undefined;
   const all = copies.flatMap(({ runs = [] }) => runs);
   const count = all.reduce((sum, runs) => sum + runs.count, 0);
-  const periods = all.map(({ period }) => period)
-    .sort((a, b) => (a.firstMs ?? 0) - (b.firstMs ?? 0));
-  const [first, last] = [periods[0], periods.at(-1)];
+  const times = all.flatMap(({ period }) => period.times ?? []);
+  if (times.length === 0) return { line, count };
   return {
     line,
     count,
-    ...isShort(first) && { firstMs: first?.firstMs },
-    ...isShort(last) && { lastMs: last?.lastMs },
+    firstMs: Math.min(...times),
+    lastMs: Math.max(...times),
   };
-}
-
-function isShort({ firstMs, lastMs }: Partial<Period> = {}): boolean {
-  return firstMs !== undefined && lastMs !== undefined &&
-    lastMs - firstMs <= MAX_PERIOD_MS;
 }
 
 function countScript(script: CountedScript, coverage: Coverage): Counted[] {

@@ -86,7 +86,7 @@ Deno.test("counts: after a wait in a branch of an expression, even 0 is not trus
   assertEquals(counts({ periods, cuts: [] }), { 1: 1 });
 });
 
-Deno.test("counts: the periods add up, and only short ones give times", () => {
+Deno.test("counts: the periods add up, and give the times", () => {
   const { period, linesOf } = scriptOf(
     "",
     "function f() {",
@@ -95,14 +95,14 @@ Deno.test("counts: the periods add up, and only short ones give times", () => {
     "b();",
   );
   const f: Range[] = [["function", "}", 2]];
-  const periods = [
-    { ...period([once], f), firstMs: 1, lastMs: 2 },
-    { ...period(f), firstMs: 10, lastMs: 500 },
+  const periods: Period[] = [
+    { ...period([once], f), times: [1, 2] },
+    { ...period(f), times: [10, 50] },
     // V8 leaves out an inner function that did not run, and the outer one's range covers it.
-    { ...period([once]), firstMs: 600, lastMs: 601 },
+    { ...period([once]), times: [600, 601] },
   ];
   assertEquals(linesOf({ periods, cuts: [] }), [
-    { line: 3, count: 4, firstMs: 1 },
+    { line: 3, count: 4, firstMs: 1, lastMs: 50 },
     { line: 5, count: 2, firstMs: 1, lastMs: 601 },
   ]);
 });

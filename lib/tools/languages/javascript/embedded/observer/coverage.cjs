@@ -6,9 +6,11 @@ const fs = require("node:fs");
 const { onPause, post } = require("./inspector.cjs");
 const { guarded, ownPath } = require("./stacks.cjs");
 
-/** A reading takes 0.3 ms. So only the first periods are single moments, and later ones grow. */
-const EXACT_PERIODS = 100;
-const GROWTH_MS = 0.1;
+/**
+ * A reading takes 0.4 ms. So only the first periods, which cover the set-up, are single moments.
+ * Each later one may be longer than the last, up to a limit.
+ */
+const PERIODS = { exact: 30, growthMs: 0.5, maxMs: 100 };
 /** A pause at an error takes 1 ms. After this many, the places of errors count as unknown. */
 const MAX_PAUSES = 200;
 
@@ -21,8 +23,9 @@ let cuts;
 function endPeriod() {
   const { result } = post("Profiler.takePreciseCoverage");
   const scripts = result.filter(({ url }) => ownPath(url));
+  const times = firstMs === undefined ? undefined : [firstMs, lastMs];
   // Text needs less memory, so the program collects less garbage.
-  periods.push(JSON.stringify({ firstMs, lastMs, scripts }));
+  periods.push(JSON.stringify({ times, scripts }));
 }
 
 /** Reading the file is a system call that takes no virtual time. */
@@ -38,8 +41,8 @@ function watchClock(path) {
   function beforeCallback() {
     if (firstMs === undefined) return;
     const nowMs = readClock();
-    const { length } = periods;
-    if (nowMs - firstMs > (length < EXACT_PERIODS ? 0 : length * GROWTH_MS)) {
+    const limitMs = (periods.length - PERIODS.exact) * PERIODS.growthMs;
+    if (nowMs > firstMs && nowMs - firstMs > Math.min(limitMs, PERIODS.maxMs)) {
       endPeriod();
       firstMs = nowMs;
     }
