@@ -10,7 +10,7 @@ import { groupBy } from "../../util/group_by.ts";
 import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
 import { linesOf } from "../source/span.ts";
 import type { CodeIndex } from "./code_index.ts";
-import { failedNodeOf } from "./margin.ts";
+import { failedNodeOf } from "./failed_repeat.ts";
 import { contains, idOf, type Part } from "./program_text.ts";
 import { hasStopped, TIMER_GAPS } from "./stopped.ts";
 import { findTasks, type Task } from "./tasks.ts";

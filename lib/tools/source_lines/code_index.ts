@@ -10,7 +10,7 @@ import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import { isOwnFile } from "../languages/shared/own_files.ts";
 import { Helpers } from "./helpers.ts";
-import type { Repeat } from "./places.ts";
+import type { Repeat } from "./failed_repeat.ts";
 import { type Part, ProgramText } from "./program_text.ts";
 import { RunCounts } from "./run_counts.ts";
 import type { SenderIndex } from "./senders.ts";

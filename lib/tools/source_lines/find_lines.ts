@@ -15,7 +15,8 @@ import {
   needsBuild,
 } from "./observable.ts";
 import type { ObservedRun } from "./observed_run.ts";
-import { findPlaces, type Repeat } from "./places.ts";
+import type { Repeat } from "./failed_repeat.ts";
+import { findPlaces } from "./places.ts";
 import {
   examineRepeat,
   type FailedRun,

@@ -10,7 +10,8 @@ import {
 import type { Failed } from "../diagnosis/examine.ts";
 import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
 import type { FoundLines } from "../diagnosis/story/create_story.ts";
-import type { Places, Repeat } from "./places.ts";
+import type { Repeat } from "./failed_repeat.ts";
+import type { Places } from "./places.ts";
 import { keepsProof, NoLines } from "./repeat.ts";
 import { matchMessages } from "./same_run.ts";
 

@@ -17,7 +17,7 @@ import {
 import type { LineCount } from "../languages/shared/observer.ts";
 import { lastProcess } from "./observed_run.ts";
 import { keyOf } from "./place_key.ts";
-import type { Repeat } from "./places.ts";
+import { failedNodeOf, type Repeat } from "./failed_repeat.ts";
 import { contains, type Part } from "./program_text.ts";
 import type { RunCounts } from "./run_counts.ts";
 import type { SourceFiles } from "./source_files.ts";
@@ -43,14 +43,6 @@ interface TimedLine extends Series {
   line: number;
   /** Whether the line has sent a message that may have been too rare, or too late. */
   isSender: boolean;
-}
-
-/** Returns the node whose counts explain a failure best. */
-export function failedNodeOf(
-  { stuckNode, blame, involved, processes }: Repeat,
-): string | undefined {
-  return stuckNode ?? blame?.node ?? involved[0]?.node ??
-    processes[0]?.node;
 }
 
 /** Returns the margin of the failed node, unless that node has no counts. */

@@ -15,16 +15,15 @@ import {
   type SourceLines,
   type Uncaught,
 } from "../diagnosis/analysis/source_lines.ts";
-import type { Failed } from "../diagnosis/examine.ts";
 import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
 import { isWorthTracing } from "../diagnosis/selection.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { CodeIndex } from "./code_index.ts";
+import type { Repeat } from "./failed_repeat.ts";
 import { FailureCode } from "./failure_code.ts";
 import { createMargin } from "./margin.ts";
 import { findNodeEnd } from "./node_end.ts";
-import type { ObservedRun } from "./observed_run.ts";
 import { keyOf } from "./place_key.ts";
 import { quoter } from "./quoter.ts";
 import { SenderIndex } from "./senders.ts";
@@ -33,12 +32,6 @@ import { findStuck, findUnreleasedLocks } from "./stuck.ts";
 
 /** A line with a smaller share of the messages is not worth counting. */
 const MIN_SHARE = 0.02;
-
-/** A failed run with the reports of its observers. */
-export interface Repeat extends ObservedRun, Failed {
-  /** The node whose waiting threads the verdict lists. Only the first run has all stacks. */
-  stuckNode?: string | undefined;
-}
 
 /** The source lines of a failure, and the stacks of all messages. */
 export interface Places {

@@ -23,7 +23,7 @@ import {
   observedRun,
   type ObserverOptions,
 } from "./observed_run.ts";
-import type { Repeat } from "./places.ts";
+import type { Repeat } from "./failed_repeat.ts";
 import { openRequests } from "./waiting_senders.ts";
 
 /**

@@ -4,7 +4,7 @@ import type {
   LineCount,
   Stack,
 } from "../../../lib/tools/languages/shared/observer.ts";
-import type { Repeat } from "../../../lib/tools/source_lines/places.ts";
+import type { Repeat } from "../../../lib/tools/source_lines/failed_repeat.ts";
 
 const SET_UP_MS = -5;
 

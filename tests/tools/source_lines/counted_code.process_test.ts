@@ -1,10 +1,8 @@
 /** The counts of a repeat choose the quoted code, and fill its margin. */
 import { assertEquals } from "@std/assert";
 import { inFailedRun } from "../../../lib/tools/source_lines/in_failed_run.ts";
-import {
-  findPlaces,
-  type Repeat,
-} from "../../../lib/tools/source_lines/places.ts";
+import type { Repeat } from "../../../lib/tools/source_lines/failed_repeat.ts";
+import { findPlaces } from "../../../lib/tools/source_lines/places.ts";
 import { openSourceFiles } from "../../../lib/tools/source_lines/source_files.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
 import type { FakeProgram } from "../../support/runner/fake_machine.ts";

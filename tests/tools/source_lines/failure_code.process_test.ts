@@ -5,10 +5,8 @@ import {
   findLines,
   linesIn,
 } from "../../../lib/tools/source_lines/find_lines.ts";
-import {
-  findPlaces,
-  type Repeat,
-} from "../../../lib/tools/source_lines/places.ts";
+import type { Repeat } from "../../../lib/tools/source_lines/failed_repeat.ts";
+import { findPlaces } from "../../../lib/tools/source_lines/places.ts";
 import {
   type FailedRun,
   NoLines,

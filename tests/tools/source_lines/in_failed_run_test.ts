@@ -5,7 +5,7 @@ import {
   inFailedRun,
   NO_LINES,
 } from "../../../lib/tools/source_lines/in_failed_run.ts";
-import type { Repeat } from "../../../lib/tools/source_lines/places.ts";
+import type { Repeat } from "../../../lib/tools/source_lines/failed_repeat.ts";
 import {
   chooseObservations,
   type FailedRun,

@@ -13,7 +13,7 @@ import {
   lackOfObserver,
   listObservableRuntimes,
 } from "../../../lib/tools/source_lines/observable.ts";
-import type { Repeat } from "../../../lib/tools/source_lines/places.ts";
+import type { Repeat } from "../../../lib/tools/source_lines/failed_repeat.ts";
 import {
   folderWith,
   posixTest,

@@ -5,10 +5,8 @@ import type {
   Report,
   Stack,
 } from "../../../lib/tools/languages/shared/observer.ts";
-import {
-  findPlaces,
-  type Repeat,
-} from "../../../lib/tools/source_lines/places.ts";
+import type { Repeat } from "../../../lib/tools/source_lines/failed_repeat.ts";
+import { findPlaces } from "../../../lib/tools/source_lines/places.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { tableOf } from "../../../lib/tools/runner/trace.ts";
