@@ -57,11 +57,7 @@ function findMissedBlocks(
   outline: Outline,
   counts: readonly LineCounts[],
 ): Block[] {
-  const lines = counts.flatMap(({ lines = [], ran = [], missed = [] }) => [
-    ...lines,
-    ...ran.map((line) => ({ line, count: 1 })),
-    ...missed.map((line) => ({ line, count: 0 })),
-  ]);
+  const lines = counts.flatMap((count) => count.lines);
   const ran = new Set(
     lines.filter(({ count }) => count > 0).map(({ line }) => line),
   );

@@ -26,6 +26,7 @@ import { createMargin } from "./margin.ts";
 import { findNodeEnd } from "./node_end.ts";
 import { keyOf } from "./place_key.ts";
 import { quoter } from "./quoter.ts";
+import { RunCounts } from "./run_counts.ts";
 import { SenderIndex } from "./senders.ts";
 import type { SourceFiles } from "./source_files.ts";
 import { findStuck, findUnreleasedLocks } from "./stuck.ts";

@@ -27,7 +27,7 @@ export class RunCounts {
     this.#sources = sources;
     const byProcess = new Map<ObservedProcess, ProcessCounts>();
     for (const process of processes) {
-      const files = process.report?.counts?.map(({ file, lines = [] }) =>
+      const files = process.report?.counts?.map(({ file, lines }) =>
         [file, new Map(lines.map((count) => [count.line, count]))] as const
       );
       if (files) byProcess.set(process, new Map(files));

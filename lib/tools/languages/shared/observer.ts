@@ -81,9 +81,7 @@ export function asHandler(stack: Stack): Stack {
 /** How often the lines of a file ran in one process. Lines without code may be missing. */
 export interface LineCounts {
   file: string;
-  lines?: readonly LineCount[];
-  ran?: readonly number[];
-  missed?: readonly number[];
+  lines: readonly LineCount[];
 }
 
 /**
