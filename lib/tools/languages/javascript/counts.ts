@@ -15,6 +15,7 @@ interface Range {
 /** The first range spans the whole function. Inner ranges follow outer ones. */
 export interface FunctionCoverage {
   ranges: readonly Range[];
+  functionName?: string;
   isBlockCoverage?: boolean;
 }
 
@@ -173,9 +174,7 @@ function countFunction(
   text: ScriptText,
   { cuts, miscountedWaits }: Gaps,
 ): Counted[] {
-  const lacksBlocks = readings.some(({ isBlockCoverage, ranges }) =>
-    isBlockCoverage === false && ranges[0]?.count
-  );
+  const isUnusable = readings.some(isMisleading);
   const counters = new Set(
     readings.flatMap(({ ranges }) => ranges.slice(1))
       .map(({ startOffset }) => text.nextWord(startOffset)),
@@ -200,10 +199,22 @@ function countFunction(
       const count = ranges.findLast((one) => contains(one, offset))?.count;
       return count ? { count, period } : [];
     });
-    const isSure = !lacksBlocks && !isMiscounted &&
+    const isSure = !isUnusable && !isMiscounted &&
       (!isCut || runs.length === 0);
     return { statement, runs: isCountable && isSure ? runs : undefined };
   });
+}
+
+/**
+ * Whether a function ran without counters for its blocks, as code from Deno's
+ * cache does, or sets the fields of a class. The functions for static and other
+ * fields can have the same range.
+ */
+function isMisleading(
+  { functionName = "", isBlockCoverage, ranges: [whole] }: FunctionCoverage,
+): boolean {
+  const lacksBlocks = isBlockCoverage === false && Boolean(whole?.count);
+  return lacksBlocks || functionName.endsWith("_initializer>");
 }
 
 function contains({ startOffset, endOffset }: Range, offset: number): boolean {

@@ -31,6 +31,8 @@ export const FUNCTION_START = new RegExp([
  * from the report.
  */
 const STARTS_WORKER = /\bnew [\w.]*Worker\(|\bfork\)?\(/;
+/** Matches code that reads V8's counters, which resets them. */
+const TAKES_COVERAGE = /\btake(Precise)?Coverage\b/;
 /** Matches a line that waits for input, or for a limited time. */
 const IDLE_LINE = /\bfor await\b|stdin|sleep|delay|setTimeout|\bwait\(\d/i;
 const AWAIT = /\bawait\b/;
@@ -104,7 +106,9 @@ export function translate(raw: RawReport): Report {
   const waitsAmong = (indices: number[] = []) =>
     indices.map(stackAt).filter((stack) => isAtAwait(stack, linesUpTo));
   const { handlers = [], coverage, rejection } = raw;
-  const hasWorkers = scripts.some(({ code }) => STARTS_WORKER.test(code));
+  const missesRuns = scripts.some(({ code }) =>
+    STARTS_WORKER.test(code) || TAKES_COVERAGE.test(code)
+  );
   const exit = stackAt(raw.exit);
   const call = findDroppingCall(stackAt(rejection?.created), linesFrom) ??
     stackAt(rejection?.awaited)[0];
@@ -113,7 +117,7 @@ export function translate(raw: RawReport): Report {
     writes: raw.writes,
     stacks,
     files,
-    counts: coverage && !hasWorkers ? countsOf(scripts, coverage) : undefined,
+    counts: coverage && !missesRuns ? countsOf(scripts, coverage) : undefined,
     exit: exit.length > 0 ? exit : undefined,
     // A listener for rejections may have called `exit`.
     unhandled: rejection && exit.length === 0 ? { call } : undefined,

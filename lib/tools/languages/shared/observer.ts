@@ -5,7 +5,8 @@
  * folder that `GYRE_REPORTS` names.
  *
  * In virtual time, a signal asks for the report. Until then, an observer should
- * make no system call and not read the clock, because either changes the run.
+ * not read the clock, nor make a system call at which the tracer stops, because
+ * either changes the run.
  * In real time, an observer creates the file "watching" in that folder at its
  * start, and reports as soon as the file "end" appears there.
  */

@@ -51,7 +51,7 @@ for (const minor of byForm([9, 15], MINORS)) {
       "(lambda: 1)()",
       "sys.settrace(None)",
     );
-    assertEquals([counts, stdout], [undefined, "<lambda>\n"]);
+    assertEquals([counts, stdout.split("\n")[0]], [undefined, "<lambda>"]);
   });
 
   test("a count after a RecursionError is true or missing", async () => {

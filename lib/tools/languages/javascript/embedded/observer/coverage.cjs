@@ -4,7 +4,8 @@
  */
 const fs = require("node:fs");
 const { onPause, post } = require("./inspector.cjs");
-const { guarded, ownPath } = require("./stacks.cjs");
+const { guarded, isDeno, ownPath } = require("./stacks.cjs");
+const { hasSent } = require("./writes.cjs");
 
 /**
  * A reading takes 0.4 ms. So only the first periods, which cover the set-up, are single moments.
@@ -28,6 +29,13 @@ function endPeriod() {
   periods.push(JSON.stringify({ times, scripts }));
 }
 
+/** A process without messages is still starting, or is a launcher such as npm. */
+function longestPeriodMs(hasSent) {
+  const { exact, growthMs, maxMs } = PERIODS;
+  const grownMs = Math.max(0, periods.length - exact) * growthMs;
+  return hasSent ? Math.min(grownMs, maxMs) : maxMs;
+}
+
 /** Reading the file is a system call that takes no virtual time. */
 function watchClock(path) {
   const { readSync } = fs;
@@ -41,8 +49,7 @@ function watchClock(path) {
   function beforeCallback() {
     if (firstMs === undefined) return;
     const nowMs = readClock();
-    const limitMs = (periods.length - PERIODS.exact) * PERIODS.growthMs;
-    if (nowMs > firstMs && nowMs - firstMs > Math.min(limitMs, PERIODS.maxMs)) {
+    if (nowMs - firstMs > longestPeriodMs(hasSent())) {
       endPeriod();
       firstMs = nowMs;
     }
@@ -55,7 +62,7 @@ function watchClock(path) {
 
 function beforeEachCallback(listener) {
   require("node:async_hooks").createHook({ before: listener }).enable();
-  if (!process.versions.deno) return;
+  if (!isDeno) return;
   // In Deno, that hook leaves out promises, and the input of Node's streams.
   require("node:v8").promiseHooks.onBefore(listener);
   const { prototype } = require("node:stream").Readable;
@@ -78,13 +85,15 @@ function watchErrors() {
   post("Debugger.setPauseOnExceptions", { state: "all" });
 }
 
-/** Starts the counters. Returns a function that returns the fields for a report. */
+/** Starts the counters. Returns a function that returns the coverage for a report. */
 function watchCoverage(clockPath) {
+  // A reading would reset the counters of the user's own coverage tool.
+  if (!isDeno && process.env.NODE_V8_COVERAGE) return () => undefined;
   post("Profiler.enable");
   post("Profiler.startPreciseCoverage", { callCount: true, detailed: true });
   guarded(watchClock)(clockPath);
-  // Deno can't resume from a pause in its own thread.
-  if (!process.versions.deno) watchErrors();
+  // Deno can't resume from a pause in its own thread, and the user's debugger must keep its pauses.
+  if (!isDeno && !require("node:inspector").url()) watchErrors();
   return () => {
     // At an exit, this pause adds the calls that never return.
     // deno-lint-ignore no-debugger

@@ -1,8 +1,7 @@
 /** Notices that the program ends itself: with an exit, an uncaught error or an unhandled rejection. */
 const { setImmediate } = require("node:timers");
-const { after, guarded, stackIndex } = require("./stacks.cjs");
+const { after, guarded, isDeno, stackIndex } = require("./stacks.cjs");
 
-const isDeno = "deno" in process.versions;
 /** For each promise: the stack that created it, the promise that it waits for, and the wait after which it was settled. */
 const histories = new WeakMap();
 
@@ -45,7 +44,7 @@ function watchEnds(save, hasCrashed) {
   let rejection;
   const onExit = guarded(() => save({ exit: stackIndex(), rejection }));
   if (isDeno) addEventListener("unload", onExit);
-  else process.on("exit", onExit);
+  else after(process, "emit", (_, event) => event === "exit" && onExit());
   if (!hasCrashed) return;
   // After an uncaught error, Deno has no event for its exit.
   if (isDeno) addEventListener("error", guarded(() => save({})));

@@ -23,14 +23,15 @@ function onRequest(folder, report) {
 function start() {
   const folder = process.env.GYRE_REPORTS;
   const path = `${folder}/${process.pid}.json`;
-  const { guarded, stacks } = require("./stacks.cjs");
+  const { guarded, isDeno, stacks } = require("./stacks.cjs");
   const { enableDebugger, scripts } = require("./inspector.cjs");
-  const writes = require("./writes.cjs").watchWrites(maxRecorded);
+  const { hasSent, watchWrites } = require("./writes.cjs");
+  const writes = watchWrites(maxRecorded);
   const handlers = require("./library.cjs").watchLibrary();
   const waits = mayWait ? require("./waits.cjs").watchWaits() : () => ({});
   const common = {
     runtime: "JavaScript",
-    isMapped: "deno" in process.versions,
+    isMapped: isDeno,
     stacks,
     scripts,
     handlers,
@@ -57,9 +58,7 @@ function start() {
     guarded(() => {
       saveAll({});
       // A launcher such as npm must stay until the node has reported.
-      if (writes.some(([, text]) => text.startsWith("{"))) {
-        process.reallyExit(0);
-      }
+      if (hasSent()) process.reallyExit(0);
     }),
   );
 }

@@ -11,6 +11,8 @@ const LIBRARY = /[/\\](node_modules|deno\/npm|gyre_observer)[/\\]/;
  */
 const SERVING = /\/lib\/(core\/)?stdio\/\w+\.[jt]s$/;
 
+const isDeno = "deno" in process.versions;
+
 /** The different stacks so far, and the index of each by its text. */
 const stacks = [];
 const indices = new Map();
@@ -86,6 +88,7 @@ module.exports = {
   callSites,
   fileOf,
   guarded,
+  isDeno,
   nodeCalls,
   ownPath,
   stackIndex,

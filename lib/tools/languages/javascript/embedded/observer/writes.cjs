@@ -10,6 +10,7 @@ const writes = [];
 let room;
 /** The folder of Gyre's library, once that has sent a message. */
 let library;
+let hasMessage = false;
 
 function textOf(data, length) {
   return typeof data === "string"
@@ -17,7 +18,13 @@ function textOf(data, length) {
     : Buffer.from(data.subarray(0, length)).toString();
 }
 
+/** Whether the process has sent a message. A launcher such as npm never does. */
+function hasSent() {
+  return hasMessage;
+}
+
 function add(text, sites) {
+  hasMessage ||= text.startsWith("{");
   if ((room -= text.length) < 0) return undefined;
   writes.push([stackIndex(sites), text]);
   return writes.at(-1);
@@ -98,4 +105,4 @@ function watchWrites(maxRecorded) {
   return writes;
 }
 
-module.exports = { addOfLibrary, watchWrites };
+module.exports = { addOfLibrary, hasSent, watchWrites };

@@ -52,6 +52,10 @@ class Counter:
         self.first_ms = self.last_ms = clock[0]
         self.is_hot = False
 
+    def total(self) -> int:
+        """Only the iterator's text, such as "count(4)", shows it without a step."""
+        return int(repr(self.events)[len("count(") : -1]) - 1
+
 
 # The user's code that has run, with its counters by offset. The key is the id of the
 # code, whose hash is slow and ignores its file.

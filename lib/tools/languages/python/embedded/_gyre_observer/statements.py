@@ -72,7 +72,7 @@ def count_file(file: str, modules: list[CodeType]) -> list[dict[str, Any]]:
 
 def add_up(line: int, counters: list[Counter]) -> dict[str, Any]:
     entry: dict[str, Any] = {"line": line}
-    entry["count"] = sum(next(one.events) - 1 for one in counters)
+    entry["count"] = sum(one.total() for one in counters)
     if counters and shared_clock:
         entry["firstMs"] = min(one.first_ms for one in counters)
         entry["lastMs"] = max(one.last_ms for one in counters)

@@ -38,8 +38,15 @@ class ThreadTrace(partial):  # type: ignore[misc]
 def start() -> None:
     wrap_new_threads(with_trace)
     settrace(ThreadTrace(trace_call))
+    sys.gettrace = get_their_trace
     # Finalizers may still run when Python has cleared the variables of this module.
     atexit.register(stop)
+
+
+def get_their_trace() -> Any:
+    """Some programs act differently if they find a tracer, as under a debugger."""
+    trace = gettrace()
+    return None if isinstance(trace, ThreadTrace) else trace
 
 
 def stop() -> None:
