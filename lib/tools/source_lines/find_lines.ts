@@ -86,13 +86,11 @@ async function findLinesIn(
     return { lines: { ...NO_LINES, sent } };
   }
   const run = await repeatIn(way, failed, signal);
-  const found = inFailedRun(first, run, findPlaces(run, files));
-  if (!wantsUnusedCode(failed)) return found;
-  try {
-    return withUnusedCode(failed, run, files) ?? found;
-  } catch (error) {
-    return { ...found, lines: { ...found.lines, lack: lackAfter(error) } };
-  }
+  const places = findPlaces(run, files);
+  const completed = wantsUnusedCode(failed)
+    ? withUnusedCode(places, failed, run, files)
+    : places;
+  return inFailedRun(first, run, completed);
 }
 
 /**

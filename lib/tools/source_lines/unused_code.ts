@@ -1,50 +1,28 @@
 /** Adds the code that never ran to the places of a failure. */
-import type { Lack } from "../diagnosis/analysis/source_lines.ts";
-import type { FoundLines } from "../diagnosis/story/create_story.ts";
-import { inFailedRun } from "./in_failed_run.ts";
+import type { Repeat } from "./failed_repeat.ts";
 import { findBlocksThatNeverRan } from "./never_ran.ts";
 import { listObservableRuntimes } from "./observable.ts";
-import type { Repeat } from "./failed_repeat.ts";
-import { findPlaces } from "./places.ts";
+import type { Places } from "./places.ts";
 import { quoter } from "./quoter.ts";
-import { type FailedRun, NoLines } from "./repeat.ts";
+import type { FailedRun } from "./repeat.ts";
 import type { SourceFiles } from "./source_files.ts";
 
-/**
- * Returns the source lines of a run together with the blocks that never ran, or
- * `undefined` if there are no such blocks. All lines come from `run`, which has
- * counted its lines, because another build may have run differently.
- *
- * @throws {NoLines} The run could not count its lines.
- */
+/** Adds the blocks that no node ran. If a program has no counts for lack of its source, it says that instead. */
 export function withUnusedCode(
-  failed: FailedRun,
+  places: Places,
+  { options, source }: Pick<FailedRun, "options" | "source">,
   run: Repeat,
   files: SourceFiles,
-): FoundLines | undefined {
-  const places = findPlaces(run, files);
-  const { functions = [] } = places.lines;
-  const within = run.symptoms.keepsCallback ? "reaper" : functions;
+): Places {
+  const { lines } = places;
+  const within = run.symptoms.keepsCallback ? "reaper" : lines.functions ?? [];
   const blocks = findBlocksThatNeverRan(run, within, files);
-  if (blocks === undefined) {
-    const lack = explainMissingCounts(failed, run);
-    if (lack) throw new NoLines(lack);
-    return undefined;
+  if (blocks) {
+    const neverRan = blocks.map(quoter(run, files));
+    return { ...places, lines: { ...lines, neverRan } };
   }
-  if (blocks.length === 0) return undefined;
-  const lines = { ...places.lines, neverRan: blocks.map(quoter(run, files)) };
-  return inFailedRun(failed.first, run, { ...places, lines });
-}
-
-/** Returns the reason why a run has not counted its lines, if the user can change that. */
-function explainMissingCounts(
-  { options, source }: FailedRun,
-  { processes }: Repeat,
-): Lack | undefined {
-  const reason = processes[0]?.report?.needsTool;
-  if (reason) return { kind: "tool", reason };
-  if (source) return undefined;
-  const needsSource = listObservableRuntimes(options.bin, source)
+  const needsSource = !source && listObservableRuntimes(options.bin, source)
     .every(({ compiler }) => compiler !== undefined);
-  return needsSource ? { kind: "source" } : undefined;
+  if (!needsSource) return places;
+  return { ...places, lines: { ...lines, lack: { kind: "source" } } };
 }

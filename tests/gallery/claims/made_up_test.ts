@@ -131,9 +131,9 @@ const OF_UNREACHED: Record<typeof UNREACHED[number], Example> = {
     falseWith: { files: {} },
   },
   "no-counts": {
-    text: "Not checked for code that never ran: no tool.",
+    text: "Not checked for code that never ran: for that, --bin must name the source.",
     trueWith: {
-      results: { lines: { lack: { kind: "tool", reason: "no tool" } } },
+      results: { lines: { lack: { kind: "source" } } },
     },
     falseWith: { story: { places: [{ ...PLACE, kind: "never-ran" }] } },
   },

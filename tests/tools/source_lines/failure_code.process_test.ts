@@ -1,16 +1,13 @@
 /** The functions and lines that a failure of fake nodes gets, from their stacks and their source. */
 import { join } from "node:path";
-import { assertEquals, assertThrows } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import {
   findLines,
   linesIn,
 } from "../../../lib/tools/source_lines/find_lines.ts";
 import type { Repeat } from "../../../lib/tools/source_lines/failed_repeat.ts";
 import { findPlaces } from "../../../lib/tools/source_lines/places.ts";
-import {
-  type FailedRun,
-  NoLines,
-} from "../../../lib/tools/source_lines/repeat.ts";
+import type { FailedRun } from "../../../lib/tools/source_lines/repeat.ts";
 import { openSourceFiles } from "../../../lib/tools/source_lines/source_files.ts";
 import { withUnusedCode } from "../../../lib/tools/source_lines/unused_code.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
@@ -217,35 +214,27 @@ test("lines: without a repeat that fails alike, there is a reason and no error",
   ]);
 });
 
-test("lines: the blocks that never ran need counts, whose lack is explained if a tool is missing", async () => {
-  const { file, stackOf } = program(GOSSIP);
-  const first = await observe(BROADCAST, ignoresPeers, stackOf);
-  const unusedWith = (fields: object) => {
-    for (const { report } of first.processes) {
-      Object.assign(report!, { counts: undefined }, fields);
-    }
-    const bin = join(folder, "start.py");
-    Deno.writeTextFileSync(bin, "#!/usr/bin/env python3\n");
-    const failed = { first, options: { bin } } as unknown as FailedRun;
-    return withUnusedCode(failed, first, openSourceFiles())?.lines.neverRan;
-  };
-  assertEquals(
-    unusedWith({
-      counts: [{
-        file,
-        lines: [[6, 1], [7, 0], [20, 0]].map(([line, count]) => ({
-          line,
-          count,
-        })),
-      }],
-    }),
-    [
-      { file, line: 7, lastLine: 7, code: "return values" },
-    ],
+test("lines: the blocks that never ran need counts", async () => {
+  const { file, stackOf, count } = program(
+    GOSSIP.replace("if values:", "$& # @read")
+      .replace("return values", "$& # @never")
+      .replace("send(peer, known)", "$& # @never"),
   );
-  assertEquals(unusedWith({ counts: [], needsTool: "llvm" }), undefined);
-  assertEquals(unusedWith({ needsTool: undefined }), undefined);
-  assertThrows(() => unusedWith({ needsTool: "llvm" }), NoLines, "tool");
+  const run = await observe(BROADCAST, ignoresPeers, stackOf);
+  const bin = join(folder, "start.py");
+  Deno.writeTextFileSync(bin, "#!/usr/bin/env python3\n");
+  const failed = { options: { bin } } as unknown as FailedRun;
+  const unused = () => {
+    const files = openSourceFiles();
+    const { lines } = withUnusedCode(findPlaces(run, files), failed, run, files);
+    return [lines.neverRan, lines.lack];
+  };
+  assertEquals(unused(), [[], undefined]);
+  count(run);
+  assertEquals(unused(), [
+    [{ file, line: 7, lastLine: 7, code: "return values" }],
+    undefined,
+  ]);
 });
 
 test("lines: a flood gets its frequent lines instead of those of single messages", async () => {

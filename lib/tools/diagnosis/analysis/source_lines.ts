@@ -145,7 +145,7 @@ export type NodeEnd =
 export type Lack =
   /** Gyre has no observer for the language, or needs the source for it. */
   | { kind: "language" | "source" }
-  | { kind: "virtual-time" | "build" | "error" | "tool"; reason: string }
+  | { kind: "virtual-time" | "build" | "error"; reason: string }
   /** The repeat did not fail in the same way, or was ended. */
   | { kind: "passed" | "other-failure" | "no-verdict" | "slow" | "interrupted" }
   /** The repeat had other messages, which don't prove the failed run's cause. */

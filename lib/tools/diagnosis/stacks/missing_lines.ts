@@ -78,8 +78,6 @@ function describeLack(lack: Lack, { isRealTime }: SourceLines): string {
       return isRealTime
         ? `${run} failed without this cause`
         : `${run} failed without this cause; add --virtual-time`;
-    case "tool":
-      return lack.reason;
     case "no-verdict":
       return `${run} had no verdict`;
     case "slow":

@@ -44,11 +44,6 @@ export interface Report {
   files?: readonly string[];
   /** The counts of the user's files. They are missing if they may be incomplete. */
   counts?: readonly LineCounts[] | undefined;
-  /**
-   * Advice on the tool to install, if the counts are missing for lack of that
-   * tool.
-   */
-  needsTool?: string | undefined;
   /** The handlers that were blocked at the end. Threads that sleep, or wait for input or work, don't count. */
   waiting?: readonly Stack[];
   /** The threads and tasks that were waiting at the end, whether that is healthy or not, except those in `sleeping`. */

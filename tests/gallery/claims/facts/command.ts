@@ -24,7 +24,7 @@ function hasTaken({ t, reply }: Message, ms: number): boolean {
 }
 
 /** The words for each reason why a repeat has found no lines. */
-const LACKS: Readonly<Record<Exclude<Lack["kind"], "tool">, RegExp>> = {
+const LACKS: Readonly<Record<Lack["kind"], RegExp>> = {
   "language": /^Gyre finds them only in /,
   "source": /--bin must name the source$/,
   "virtual-time": /^they need a second run in virtual time/,
@@ -51,9 +51,7 @@ function isLack(run: Run, reason: string): boolean {
     return reason ===
       "a second run showed no handler or sender of these messages";
   }
-  return lack.kind === "tool"
-    ? lack.reason === reason
-    : LACKS[lack.kind].test(reason);
+  return LACKS[lack.kind].test(reason);
 }
 
 function hasLines({ story }: Run): boolean {

@@ -163,7 +163,6 @@ Deno.test("repeat: each reason for missing lines has its own words", () => {
     [{ kind: "virtual-time", reason: "x" }, `they need ${repeat}, but x`],
     [{ kind: "build", reason: "x" }, "the build for a second run failed (x)"],
     [{ kind: "error", reason: "x" }, "Gyre could not repeat the run (x)"],
-    [{ kind: "tool", reason: "x" }, "x"],
     [
       { kind: "passed" },
       `${repeat} passed, so the failure may depend on timing`,
@@ -195,18 +194,19 @@ Deno.test("repeat: each reason for missing lines has its own words", () => {
 });
 
 Deno.test("repeat: the caveat depends on whether the run or the repeat has any lines", () => {
-  const lack = { kind: "tool", reason: "x" } as const;
+  const lack = { kind: "source" } as const;
+  const reason = "for that, --bin must name the source";
   const places = placesOf({ sent: [sent()] });
   assertEquals(
     caveatOf({}),
     "No lines of your code: a second run showed no handler or sender of these messages.",
   );
   assertEquals([caveatOf({ lack }, places), caveatOf({}, places)], [
-    "No further lines: x.",
+    `No further lines: ${reason}.`,
     undefined,
   ]);
   assertEquals([
     caveatOf({ lack, sent: [sent()] }),
     caveatOf({ sent: [sent()] }),
-  ], ["Not checked for code that never ran: x.", undefined]);
+  ], [`Not checked for code that never ran: ${reason}.`, undefined]);
 });
