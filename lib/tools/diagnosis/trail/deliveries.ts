@@ -15,16 +15,15 @@ import type { Subject } from "../../../testing/causes/messages/subject.ts";
 import type { MessageTable } from "../../../testing/causes/messages/table.ts";
 import { REACTION_MS } from "../../../testing/causes/messages/timing.ts";
 import type { Mark } from "../../../testing/causes/pointers.ts";
+import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import { listPeerMessagesBefore, readWrongSum, splitByType } from "./losses.ts";
 import { preferRequests } from "./prefer_requests.ts";
-import {
-  type Copies,
-  groupCopies,
-  hasAmount,
-  listAdditionsAt,
-} from "./resent.ts";
+import { type Copies, groupCopies, listAdditionsAt } from "./resent.ts";
+
+/** Matches a number other than 0, but not a name such as "n1". */
+const NON_ZERO = /\b[1-9]/;
 
 /** Some messages, in the order of their sending. */
 type Messages = NonEmpty<TracedMessage>;
@@ -136,6 +135,14 @@ function endsWithState(messages: Messages, table: MessageTable): boolean {
     last.sentMs > (additions.at(-1)?.invokedAt ?? 0) + REACTION_MS &&
     table.contentOf(previous) === table.contentOf(last);
   return isPeriodic || table.carries(last, total);
+}
+
+/** Whether a message's payload has a number other than 0. */
+function hasAmount(
+  message: TracedMessage,
+  table: MessageTable,
+): boolean {
+  return NON_ZERO.test(canonical(Object.values(table.payloadOf(message))));
 }
 
 /** Marks an example of each fate. */

@@ -52,9 +52,13 @@ export function findLockCycle(
   if (table.dataKind !== "transactions") return undefined;
   if (failed === undefined || failed.status === "ok") return undefined;
   const contests = listContests(accesses);
-  const own = contests.filter(({ taken }) => maySend(failed, taken, table));
-  const awaited = contests.filter(({ refused }) =>
-    refused.some((call) => maySend(failed, call, table))
+  const own = selectLongestPerKey(
+    contests.filter(({ taken }) => maySend(failed, taken, table)),
+  );
+  const awaited = selectLongestPerKey(
+    contests.filter(({ refused }) =>
+      refused.some((call) => maySend(failed, call, table))
+    ),
   );
   for (const theirs of awaited) {
     const rival = history.find((entry) =>
@@ -90,6 +94,15 @@ function listContests(accesses: readonly Access[]): Contest[] {
         ? { taken, refused: group.map(({ request }) => request) }
         : []
     );
+}
+
+/** Keeps the contest with the most conflicts for each key, because a deadlock lasts. */
+function selectLongestPerKey(contests: readonly Contest[]): Contest[] {
+  const sorted = contests.toSorted((a, b) =>
+    b.refused.length - a.refused.length
+  );
+  return [...groupBy(sorted, ({ taken }) => toStoreKey(taken)).values()]
+    .map(([longest]) => longest);
 }
 
 /** Returns the cycle of two locks, if each transaction kept failing at the other's lock at the same time. */

@@ -1,4 +1,5 @@
 /** Recognizes the resent copies among a counter's messages of one type to one node. */
+import { deltaOf } from "../../../testing/checkers/counter_sums.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { possibleAdds } from "../../../testing/checkers/reads.ts";
 import type { TracedMessage } from "../../../testing/causes/messages/message.ts";
@@ -9,8 +10,6 @@ import type { NonEmpty } from "../../../util/non_empty.ts";
 
 /** With fewer values, one field may determine another by chance. */
 const MIN_IDS = 6;
-/** Matches a number other than 0, but not a name such as "n1". */
-const NON_ZERO = /\b[1-9]/;
 
 /** A message and its copies, in the order of their sending. */
 export type Copies = NonEmpty<TracedMessage>;
@@ -40,25 +39,22 @@ export function groupCopies(
 }
 
 /**
- * Groups messages by their id, if they have one. Those with the same id also agree
- * in another field, such as an amount, which varies but has no more values.
+ * Groups messages by their id, if they have one. Those with the same id also have
+ * the same amount, which is taken to be the varying field with the fewest values.
  */
 export function groupById(
   sent: readonly TracedMessage[],
   table: MessageTable,
 ): Copies[] | undefined {
   const senders = new Set(sent.map(({ src }) => src));
-  const varying = listFields(sent, table)
+  const [amount, ...others] = listFields(sent, table)
     .filter(({ groups }) => groups.length > senders.size)
     .sort((a, b) => a.groups.length - b.groups.length);
-  const agreeIn = ({ name }: Field, copies: Copies) =>
-    groupByFields(copies, [name], table).length === 1;
-  return varying.find(({ groups }, i) =>
-    groups.length >= MIN_IDS &&
-    varying.slice(0, i).some((other) =>
-      groups.every((copies) => agreeIn(other, copies))
-    )
-  )?.groups;
+  if (amount === undefined) return undefined;
+  const haveOneAmount = (copies: Copies) =>
+    groupByFields(copies, [amount.name], table).length === 1;
+  return others.map(({ groups }) => groups)
+    .find((groups) => groups.length >= MIN_IDS && groups.every(haveOneAmount));
 }
 
 /** Returns the payload's fields, except one that differs in each message: it may number the attempts. */
@@ -86,14 +82,18 @@ function groupByFields(
   return [...groupBy(messages, toKey).values()];
 }
 
-/** Whether each sender has used as many contents as it got additions, and none for an empty batch. */
+/** Whether each sender has used one content for each of its additions, with that amount. */
 function hasContentPerAddition(
   groups: readonly Copies[],
   table: MessageTable,
 ): boolean {
   return [...groupBy(groups, ([{ src }]) => src)].every(([sender, own]) => {
-    return own.length === listAdditionsAt(sender, table).length &&
-      own.every(([message]) => hasAmount(message, table));
+    const amounts = listAdditionsAt(sender, table).map(deltaOf);
+    // An empty batch looks like an addition of 0.
+    return own.length === amounts.length &&
+      own.every(([message], i) =>
+        amounts[i] !== 0 && table.carries(message, amounts[i])
+      );
   });
 }
 
@@ -103,12 +103,4 @@ export function listAdditionsAt(
   { history }: MessageTable,
 ): HistoryEntry[] {
   return possibleAdds(history).filter((entry) => entry.node === node);
-}
-
-/** Whether a message's payload has a number other than 0. */
-export function hasAmount(
-  message: TracedMessage,
-  table: MessageTable,
-): boolean {
-  return NON_ZERO.test(canonical(Object.values(table.payloadOf(message))));
 }

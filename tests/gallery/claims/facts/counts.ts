@@ -28,16 +28,17 @@ function countArrivals(copies: readonly Message[], untilMs = Infinity): number {
     .length;
 }
 
-/** Returns the reply that was found wrong. */
-function wrongReply(run: Run): Message | undefined {
-  const [found] = run.story.problems.contrast?.found ?? [];
-  return operation(run, found?.operation ?? NaN)?.reply;
+/** Returns a node's last marked reply to a read. */
+function wrongReply(run: Run, node: string): Message | undefined {
+  return marked(run).filter(({ src, request }) =>
+    src === node && request?.op !== undefined && request.body.type === "read"
+  ).sort((a, b) => a.m - b.m).at(-1);
 }
 
 /** Returns the peers' messages of one type that were sent to a node before its wrong reply. */
 function inputsOf(run: Run, dest: string, type: string): Message[] {
-  const reply = wrongReply(run);
-  if (reply?.src !== dest) return [];
+  const reply = wrongReply(run, dest);
+  if (!reply) return [];
   return sent(run, { dest, type }).filter((one) =>
     isBetweenNodes(one) && one.m < reply.m
   );
@@ -111,7 +112,7 @@ export const COUNTS = {
             : inputs.map((one) => [one]);
           const has = (text: string, test: (copies: Message[]) => boolean) =>
             groups.filter(test).length === toCount(text);
-          const untilMs = wrongReply(run)?.t;
+          const untilMs = wrongReply(run, dest)?.t;
           return has(total, () => true) &&
             has(lost, (copies) => copies.every(isLost)) &&
             has(again, (copies) => countArrivals(copies, untilMs) > 1) &&
@@ -130,7 +131,8 @@ export const COUNTS = {
         const equal = copiesAmong(inputs).find((all) => all.includes(message));
         return equal &&
           [equal, [message]].some((copies) =>
-            countArrivals(copies, wrongReply(run)?.t) === Number(count || 2)
+            countArrivals(copies, wrongReply(run, message.dest)?.t) ===
+              Number(count || 2)
           );
       }),
     ],

@@ -135,6 +135,21 @@ Deno.test("lock cycle: waits that follow each other, and single conflicts, are n
   );
 });
 
+Deno.test("lock cycle: a short wait for an earlier holder doesn't hide it", () => {
+  assertEquals(
+    hasCycle((run) => {
+      begin(run, "n0", 1, 2);
+      run.operation({ f: "txn", node: "n1", value: stepsOf([2]) }, () => {
+        take(run, "n1", 2);
+        fail(run, "n0", 2);
+      });
+      begin(run, "n1", 2, 1);
+      cross(run, "n1");
+    }),
+    true,
+  );
+});
+
 Deno.test("lock cycle: a lock that a finished transaction has left behind is no cycle", () => {
   assertEquals(
     hasCycle((run) => {
