@@ -13,6 +13,7 @@ import sys
 from _gyre_files import is_own
 from _gyre_isolation.imports import StandardImports
 from _gyre_isolation.originals import get_ident, settrace, sleep
+from _gyre_isolation.recursion import make_room_for_own_calls
 from _gyre_isolation.signals import handles_recurring_signal
 from _gyre_isolation.threads import start_hidden_thread
 
@@ -184,5 +185,6 @@ def start(folder: str) -> None:
     replace_until_exit(os, "write", recording_os_write)
     replace_until_exit(os, "_exit", report_and_exit)
     watch_hiding_places()
+    make_room_for_own_calls()
     events.start()
     atexit.register(report)

@@ -10,6 +10,7 @@ from _gyre_files import is_own
 from _gyre_isolation import originals
 from _gyre_isolation.log import STDERR
 from _gyre_isolation.originals import count_threads, monotonic, sleep
+from _gyre_isolation.recursion import make_room_for_own_calls
 
 from . import PLAN
 from .signals import is_in_signal_handler
@@ -34,8 +35,6 @@ MAX_POINTS = 50_000
 # Gyre's own functions run between any two instructions, and Python could switch threads
 # in them. With this interval, it switches only if a thread waits or is paused.
 SWITCH_INTERVAL = 1.0
-# Gyre's own calls count towards the limit for recursion, which grows by this much.
-OWN_DEPTH = 20
 # The flags of a coroutine and of an asynchronous generator.
 IS_ASYNC = 0x80 | 0x200
 
@@ -58,7 +57,7 @@ has_spared_handler = False
 
 def begin() -> None:
     sys.setswitchinterval(SWITCH_INTERVAL)
-    sys.setrecursionlimit(sys.getrecursionlimit() + OWN_DEPTH)
+    make_room_for_own_calls()
     report({"switches": "anywhere" if sys.version_info < (3, 10) else "at-calls"})
 
 
