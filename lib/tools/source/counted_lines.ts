@@ -19,18 +19,19 @@ export function withCounts(
     const depth = line.text.search(/\S/);
     const isNew = count !== shown?.count || depth < shown.depth;
     if (isNew) shown = { count, depth };
-    const lastMs = margin?.lastMs[line.at];
-    return {
-      ...line,
-      count: isNew ? count : undefined,
-      lastRun: lastMs === undefined
-        ? undefined
-        : describeLastRun(count, lastMs),
-    };
+    const elsewhere = isNew ? margin?.elsewhere?.[line.at] : undefined;
+    const history = elsewhere === undefined
+      ? describeLastRun(count, margin?.lastMs[line.at])
+      : `ran ${countText({ count: elsewhere })} in other nodes`;
+    return { ...line, count: isNew ? count : undefined, history };
   });
 }
 
-function describeLastRun(count: number, lastMs: number): string {
+function describeLastRun(
+  count: number,
+  lastMs: number | undefined,
+): string | undefined {
+  if (lastMs === undefined) return undefined;
   if (lastMs < 0) return "ran only before the first request";
   const verb = count === 1 ? "ran once," : "last ran";
   return `${verb} at ${formatSeconds(lastMs)}`;

@@ -6,7 +6,7 @@ import type { Definition } from "./functions.ts";
 import type { QuotedLine } from "./quote.ts";
 import { idleLines } from "./routine.ts";
 import type { OutlinedSource } from "./sources.ts";
-import { isWithin, type Span } from "./span.ts";
+import { isWithin, linesOf, type Span } from "./span.ts";
 
 /** A function with more lines than this is folded. */
 export const MAX_WHOLE_LINES = 60;
@@ -24,9 +24,7 @@ export class Excerpt {
   readonly definition: Definition;
   readonly #source: QuotedFile;
   readonly #margin: FileMargin | undefined;
-  /** The lines that are left out even if the function is quoted whole. */
-  readonly #idle: ReadonlySet<number>;
-  /** The function's other lines, without those of the handlers that it defines. */
+  /** The function's lines, without the idle ones and those of the handlers that it defines. */
   readonly #own: readonly number[];
   readonly #shown = new Set<number>();
 
@@ -35,11 +33,11 @@ export class Excerpt {
     this.definition = definition;
     this.#source = source;
     this.#margin = margin;
-    this.#idle = new Set(
+    const idle = new Set(
       idleLines(functions, definition, margin?.counts ?? {}),
     );
     this.#own = functions.ownLines(definition)
-      .filter((line) => !this.#idle.has(line));
+      .filter((line) => !idle.has(line));
   }
 
   /** The number of lines that are shown. */
@@ -81,11 +79,13 @@ export class Excerpt {
   /** Returns the shown lines in their order, with their counts. */
   quoteLines(): QuotedLine[] {
     const { lines, functions: { outline } } = this.#source;
-    const quoted = [...this.#shown].sort((a, b) => a - b).map((at) => {
-      const next = outline.nextCode(at);
-      const skipsCode = next <= this.definition.to && !this.#shown.has(next);
-      const isFolded = !this.#shown.has(at + 1) &&
-        (skipsCode || this.#idle.has(at + 1));
+    const shown = [...this.#shown].sort((a, b) => a - b);
+    const quoted = shown.map((at, i) => {
+      const next = shown[i + 1] ?? this.definition.to + 1;
+      const skipped = linesOf({ from: at + 1, to: next - 1 });
+      const isFolded = skipped.some((line) =>
+        outline.hasCode(line) || outline.isComment(line)
+      );
       return { at, text: lines[at - 1] ?? "", fold: isFolded ? " ⋯" : "" };
     });
     return withCounts(quoted, this.#margin);

@@ -28,8 +28,8 @@ export interface QuotedLine {
   fold: string;
   /** The number of times that the line ran, if that differs from the line above. */
   count?: number | undefined;
-  /** The time of the line's last run in words, such as "last ran at 0.25 s". */
-  lastRun?: string | undefined;
+  /** Further facts about the line's runs, such as "last ran at 0.25 s". */
+  history?: string | undefined;
 }
 
 /** Returns the first mark that covers a line. */

@@ -15,8 +15,11 @@ import {
 import type { Quote } from "./quote.ts";
 import type { Quotable, Sources } from "./sources.ts";
 
-/** The quotes of a verdict have at most this many lines, apart from marked lines. */
-const MAX_LINES = 150;
+/**
+ * The quotes of a verdict have at most this many lines, apart from marked lines
+ * and those of the timeline. If only one function is quoted, it may be longer.
+ */
+const MAX_LINES = { all: 90, single: 150 };
 
 /** Unless it is blamed, a mark of these kinds may belong to a separate bug. */
 const SEPARATE_KINDS: readonly SourceMark["kind"][] = [
@@ -50,11 +53,9 @@ export function chooseQuotes(
 
   const selection = new Selection(marks, files);
   for (const mark of quoted) selection.addMark(mark);
-  for (const block of blocks) {
-    if (block.isInTimeline) selection.reserve(block);
-  }
+  for (const block of blocks) selection.reserve(block);
   for (const block of blocks) selection.addBlock(block);
-  for (const mark of separate) selection.addMark(mark);
+  for (const mark of separate) selection.addLine(mark);
   return selection.quotes();
 }
 
@@ -79,19 +80,30 @@ class Selection {
   /** Shows a marked line in any case, and its function if the limit allows. */
   addMark(mark: SourceMark): void {
     const excerpt = this.#excerptAt(mark);
-    if (excerpt === undefined || mark.line === undefined) {
-      this.#shown.set(mark, mark);
-      return;
-    }
-    const lines = excerpt.missingAround(mark.line);
-    this.#show(excerpt, mark, [mark.line, ...this.#fits(lines) ? lines : []]);
+    const lines = excerpt?.missingAround(mark.line ?? 0) ?? [];
+    if (this.#fits(lines)) excerpt?.show(lines);
+    this.addLine(mark);
   }
 
-  /** Gives a block its room now. It gets its position among the quotes when it is added. */
+  /** Shows a marked line without the rest of its function. */
+  addLine(mark: SourceMark): void {
+    const excerpt = this.#excerptAt(mark);
+    if (excerpt === undefined || mark.line === undefined) {
+      this.#shown.set(mark, mark);
+    } else {
+      this.#show(excerpt, mark, [mark.line]);
+    }
+  }
+
+  /**
+   * Gives a block its room now, if it has a line in the timeline. It gets its
+   * position among the quotes when it is added.
+   */
   reserve(block: Block): void {
+    const { timelineLine } = block;
     const excerpt = this.#excerptAt(block);
-    const lines = excerpt && this.#fittingLines(block, excerpt);
-    if (lines) excerpt.show(lines);
+    if (timelineLine === undefined || excerpt === undefined) return;
+    excerpt.show([timelineLine, ...this.#fittingLines(block, excerpt) ?? []]);
   }
 
   /** Shows the function of a block if the limit allows. */
@@ -134,9 +146,10 @@ class Selection {
   }
 
   #fits(lines: readonly number[]): boolean {
-    let count = lines.length;
-    for (const { size } of this.#excerpts.values()) count += size;
-    return count <= MAX_LINES;
+    let shown = 0;
+    for (const { size } of this.#excerpts.values()) shown += size;
+    const limit = shown === 0 ? MAX_LINES.single : MAX_LINES.all;
+    return shown + lines.length <= limit;
   }
 
   #show(excerpt: Excerpt, reason: Quotable, lines: readonly number[]): void {

@@ -38,7 +38,8 @@ const PLAIN_ERROR_CHECK = /^if (.*\bUnmarshal\(.*; )?err != nil \{$/;
 /** Matches the last line of a signature, which ends in `{`, `:` or `=>`, or in a comment after that. */
 const OPENS_BODY = /([{:]|=> ?\(?)( +(\/\/|#).*)?$/;
 /** Matches a statement such as `return nil, err` or `log.Fatal(err)`. */
-const RETURN_OR_ABORT = /^(return\b.*\berr\)?$|log\.(Fatal|Panic)|panic\(err)/;
+const RETURN_OR_ABORT =
+  /^(return\b.*\berr\)?;?$|log\.(Fatal|Panic)|panic\(err)/;
 /** A quote shows this many lines of a comment. A longer one is often disabled code. */
 const MAX_COMMENT_LINES = 3;
 
@@ -61,8 +62,8 @@ export function essentialLines(functions: Functions, span: Span): number[] {
 }
 
 /**
- * Returns the lines of a span that a quote leaves out: the blocks that only pass
- * on an error and never ran, and all but the start of a long comment.
+ * Returns the lines of a span that a quote leaves out: blank lines, the blocks
+ * that only pass on an error and never ran, and all but the start of a long comment.
  *
  * @param counts The number of times that each line ran.
  */
@@ -80,7 +81,7 @@ export function idleLines(
       to: line,
     })
       .every((other) => outline.isComment(other));
-    return isInLongComment ? line : [];
+    return isInLongComment || outline.text(line) === "" ? line : [];
   });
 }
 

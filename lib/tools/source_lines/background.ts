@@ -28,15 +28,21 @@ export class Background {
   readonly #code: CodeIndex;
 
   constructor(code: CodeIndex) {
-    const { text, counts, helpers, stacks: { sites } } = code;
+    const { run, text, counts, helpers, stacks: { sites } } = code;
     // Such a task runs the handlers, each in a thread of its own.
     const dispatches = (part: Part) =>
       linesOf(part).some((line) =>
         sites.isDispatcher({ file: part.file, line })
       );
+    // A single node has nobody to send to, so it may leave its sender unstarted.
+    const nodes = new Set(run.processes.map(({ node }) => node));
+    const needsUnstarted = nodes.size > 1 || run.symptoms.keepsCallback;
     this.#code = code;
     this.tasks = findTasks(text, counts)
-      .filter(({ code: part }) => !helpers.has(part) && !dispatches(part));
+      .filter(({ code: part }) => !helpers.has(part) && !dispatches(part))
+      .filter(({ code: part }) =>
+        needsUnstarted || counts.phaseOf(part) !== "never"
+      );
   }
 
   /** Returns the code of all tasks. */

@@ -55,16 +55,16 @@ export class CallSites {
 
   /**
    * Returns the files that only pass on the messages of other files, as a
-   * copied library does. A file may be listed more than once.
+   * copied library does. A file may be listed more than once. The result is
+   * `undefined` if no stack shows a file that sends its own messages.
    */
-  helperFiles(): string[] {
+  helperFiles(): string[] | undefined {
     const sendingFiles = new Set<string | undefined>();
     for (const stack of this.#usualStacks) {
       const [lead] = this.trim(stack);
       if (lead && !this.isShared(lead)) sendingFiles.add(lead.file);
     }
-    // Without a file that sends its own messages, no file can be its helper.
-    if (sendingFiles.size === 0) return [];
+    if (sendingFiles.size === 0) return undefined;
     return this.#usualStacks
       .flatMap(([innermost]) => innermost.file ?? [])
       .filter((file) => !sendingFiles.has(file));

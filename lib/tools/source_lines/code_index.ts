@@ -40,8 +40,8 @@ export class CodeIndex {
     this.run = run;
     this.stacks = stacks;
     this.text = new ProgramText(listOwnFiles(run), types, sources);
-    this.helpers = new Helpers(run.table, stacks, this.text);
     this.counts = new RunCounts(run, sources);
+    this.helpers = new Helpers(run.table, stacks, this.text, this.counts);
   }
 
   /** Returns the parts on the stack that sent message number `m`, without helpers. */

@@ -70,6 +70,15 @@ function listInputs(
   });
 }
 
+/** Returns one request of each type that clients have sent after the set-up. */
+export function listOperationRequests(table: MessageTable): TracedMessage[] {
+  const requests = table.history.flatMap((entry) =>
+    table.requestOf(entry) ?? []
+  );
+  return [...groupBy(requests, ({ body }) => body.type).values()]
+    .map(([first]) => first);
+}
+
 /** Whether a message is a request such as `init`, which is no client's operation. */
 export function isSetUpRequest(
   message: TracedMessage,

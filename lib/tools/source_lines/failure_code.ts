@@ -55,10 +55,10 @@ export class FailureCode {
     // The code around a branch may parse the request, or build the reply.
     const enclosing = onLeads.filter(({ isPartial }) => !isPartial)
       .flatMap(({ file, from: line }) => text.functionAt({ file, line }) ?? []);
-    const isInTimeline = (part: Part) =>
-      timeline.some((place) => contains(part, place));
+    const timelineLineOf = (part: Part) =>
+      timeline.find((place) => contains(part, place))?.line;
     const parts = withoutDuplicates([...onLeads, ...otherLines, ...enclosing])
-      .filter((part, i) => i < MAX_PARTS || isInTimeline(part))
+      .filter((part, i) => i < MAX_PARTS || timelineLineOf(part))
       .flatMap((part) => [part, ...this.#code.constantsOf(part)]);
     return withoutDuplicates(parts)
       .flatMap((part) => text.withoutBranches(part).slice(0, MAX_PIECES))
@@ -66,7 +66,7 @@ export class FailureCode {
         file: part.file,
         line: part.from,
         lastLine: part.to,
-        isInTimeline: isInTimeline(part) || undefined,
+        timelineLine: timelineLineOf(part),
         isPartial: part.isPartial,
       }));
   }

@@ -5,10 +5,13 @@ import {
   typeLabelOf,
 } from "../../testing/causes/messages/message.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
-import { groupBy } from "../../util/group_by.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
 import type { CodeIndex } from "./code_index.ts";
-import { findLinesRunFor, isSetUpRequest } from "./counted_handlers.ts";
+import {
+  findLinesRunFor,
+  isSetUpRequest,
+  listOperationRequests,
+} from "./counted_handlers.ts";
 import { mentionsType } from "./dispatch.ts";
 import { idOf, type Part, withoutDuplicates } from "./program_text.ts";
 
@@ -17,19 +20,16 @@ export class Handlers {
   readonly #code: CodeIndex;
   /** The requests that got a successful reply whose stack is known. */
   readonly #answered: readonly TracedMessage[];
-  /** One request of each type that clients have sent after the set-up. */
   readonly #operations: readonly TracedMessage[];
   readonly #partsByKind = new Map<string, Part[]>();
 
   constructor(code: CodeIndex) {
-    const { run: { table, history }, stacks } = code;
+    const { run: { table }, stacks } = code;
     this.#code = code;
     this.#answered = table.messages.filter((request) =>
       !table.errorOf(request) && stacks.wholeStackOf(request.reply).length > 0
     );
-    const requests = history.flatMap((entry) => table.requestOf(entry) ?? []);
-    this.#operations = [...groupBy(requests, kindOf).values()]
-      .map(([first]) => first);
+    this.#operations = listOperationRequests(table);
   }
 
   /**

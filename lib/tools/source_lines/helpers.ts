@@ -8,8 +8,10 @@
 import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
+import { findLinesRunFor, listOperationRequests } from "./counted_handlers.ts";
 import { keyOf } from "./place_key.ts";
 import { idOf, type Part, type ProgramText } from "./program_text.ts";
+import type { RunCounts } from "./run_counts.ts";
 import type { SenderIndex } from "./senders.ts";
 
 /** The helpers of one program, as the stacks of its messages show them. */
@@ -23,10 +25,17 @@ export class Helpers {
   /** The files that only pass messages on. */
   readonly #files: ReadonlySet<string>;
 
-  constructor(table: MessageTable, index: SenderIndex, text: ProgramText) {
+  constructor(
+    table: MessageTable,
+    index: SenderIndex,
+    text: ProgramText,
+    counts: RunCounts,
+  ) {
     this.#text = text;
     this.#index = index;
-    this.#files = new Set(index.sites.helperFiles());
+    this.#files = new Set(
+      index.sites.helperFiles() ?? findLibraryFiles(table, text, counts),
+    );
     const receiverByStack = new Map(
       table.messages.map(({ m, dest }) => [index.wholeStackOf(m), dest]),
     );
@@ -101,4 +110,22 @@ export class Helpers {
     this.#calls.add(keyOf(place));
     this.#parts.add(idOf(part));
   }
+}
+
+/**
+ * Recognises a library if all messages have the same stack, because another
+ * thread prints them. It reads the input, while other files have the code that ran for
+ * single types of requests.
+ */
+function findLibraryFiles(
+  table: MessageTable,
+  text: ProgramText,
+  counts: RunCounts,
+): string[] {
+  const handlerFiles = listOperationRequests(table)
+    .flatMap((request) => findLinesRunFor(request, table, counts))
+    .map(({ file }) => file);
+  if (handlerFiles.length === 0) return [];
+  return text.loops().map(({ file }) => file)
+    .filter((file) => !handlerFiles.includes(file));
 }

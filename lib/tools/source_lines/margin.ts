@@ -54,6 +54,9 @@ export function createMargin(
   const process = lastProcess(run, node);
   const counted = process && context.counts.byProcess.get(process);
   if (!counted) return undefined;
+  const isSinceRestart = run.processes.some((other) =>
+    other.node === node && other !== process
+  );
   const chooseTimes = createTimeChooser(run, node, context);
   const files = [...counted].map(([file, byLine]): FileMargin => {
     const { functions } = context.files(file);
@@ -66,17 +69,21 @@ export function createMargin(
       )
       .sort((a, b) => a.line - b.line);
     const times = chooseTimes(file, lines);
+    // A 0 would clear a line, although another node may have done harm there.
+    const elsewhere = lines.filter(({ count }) =>
+      count === 0 && !isSinceRestart
+    )
+      .map(({ line }) => [line, context.counts.totalAt(file, line)])
+      .filter(([, total]) => total !== 0);
     return {
       file,
       counts: Object.fromEntries(lines.map(({ line, count }) => [line, count])),
+      elsewhere: Object.fromEntries(elsewhere),
       lastMs: Object.fromEntries(
         times.map(({ line, lastMs }) => [line, lastMs]),
       ),
     };
   });
-  const isSinceRestart = run.processes.some((other) =>
-    other.node === node && other !== process
-  );
   return { node, isSinceRestart, files };
 }
 

@@ -36,6 +36,15 @@ export class RunCounts {
     this.#isComplete = byProcess.size === processes.length;
   }
 
+  /** Returns how often all nodes together ran a line. */
+  totalAt(file: string, line: number): number {
+    return [...this.byProcess.values()]
+      .reduce(
+        (sum, files) => sum + (files.get(file)?.get(line)?.count ?? 0),
+        0,
+      );
+  }
+
   /** Returns the latest phase in which any node ran a function, or a branch of one. */
   phaseOf(part: Part): Phase {
     const { functions } = this.#sources(part.file);

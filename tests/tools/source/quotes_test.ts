@@ -41,7 +41,7 @@ Deno.test("quotes: a mark or a branch shows its whole function, and only once", 
   assertEquals(shown([mark(2), mark(4)], [block(1, 5)]), ["first: 1-5"]);
 });
 
-Deno.test("quotes: blank lines and comments stay, but a handler inside a function is folded", () => {
+Deno.test("quotes: comments stay, blank lines go, and a handler inside a function is folded", () => {
   const text = [
     "def main():",
     "    # Set up.",
@@ -52,7 +52,7 @@ Deno.test("quotes: blank lines and comments stay, but a handler inside a functio
     "        b()",
     "    c()",
   ].join("\n");
-  assertEquals(shown([mark(4)], [], text), ["main: 1-5⋯ 8"]);
+  assertEquals(shown([mark(4)], [], text), ["main: 1-2 4-5⋯ 8"]);
 });
 
 Deno.test("quotes: marks come first, then blocks, and then what may be a separate bug", () => {
@@ -115,17 +115,22 @@ Deno.test("quotes: a branch of a long function keeps the lines that lead into it
   assertEquals(shown([], [block(73, 74)], text), ["serve: 1-2⋯ 73-74⋯"]);
 });
 
-Deno.test("quotes: beyond 150 lines, a block is left out, and a mark keeps only its line", () => {
-  const text = functionsOf(50, 50, 50, 2);
-  const blocks = [block(1, 1), block(51, 51), block(101, 101), block(151, 151)];
-  const three = ["f0: 1-50", "f1: 51-100", "f2: 101-150"];
+Deno.test("quotes: beyond 90 lines, a block is left out, and a mark keeps only its line", () => {
+  const text = functionsOf(30, 30, 30, 2);
+  const blocks = [block(1, 1), block(31, 31), block(61, 61), block(91, 91)];
+  const three = ["f0: 1-30", "f1: 31-60", "f2: 61-90"];
   assertEquals(shown([], blocks, text), three);
-  const marks = [2, 52, 102, 152].map((line) => mark(line));
-  assertEquals(shown(marks, [], text), [...three, "f3: 151-152"]);
+  const marks = [2, 32, 62, 92].map((line) => mark(line));
+  assertEquals(shown(marks, [], text), [...three, "f3: 91-92"]);
   assertEquals(
-    shown(marks, [], functionsOf(50, 50, 50, 9)).at(-1),
-    "f3: 151-152⋯",
+    shown(marks, [], functionsOf(30, 30, 30, 9)).at(-1),
+    "f3: 91-92⋯",
   );
+});
+
+Deno.test("quotes: a mark of a separate bug gets only its line", () => {
+  const race = mark(4, { kind: "data-race", tone: "related" });
+  assertEquals(shown([race], [block(12, 13)]), ["third: 12-13", "first: 1⋯ 4⋯"]);
 });
 
 Deno.test("quotes: each mark is shown, the limit holds, and no code is hidden without a sign", async () => {
@@ -180,14 +185,12 @@ Deno.test("a mark covers the lines from the start of its statement to the end of
 });
 
 Deno.test("quotes: a block with a line in the timeline gets its room first, but keeps its position", () => {
-  const text = functionsOf(60, 60, 60);
-  const blocks = [block(1, 60), block(61, 120), block(121, 180)];
-  assertEquals(shown([], blocks, text), ["f0: 1-60", "f1: 61-120"]);
-  const last = { ...blocks[2]!, isInTimeline: true };
-  assertEquals(shown([], blocks.with(2, last), text), [
-    "f0: 1-60",
-    "f2: 121-180",
-  ]);
+  const text = functionsOf(40, 40, 40);
+  const blocks = [block(1, 40), block(41, 80), block(81, 120)];
+  assertEquals(shown([], blocks, text), ["f0: 1-40", "f1: 41-80"]);
+  const inTimeline = blocks.map((one) => ({ ...one, timelineLine: one.line + 5 }));
+  assertEquals(shown([], blocks.with(2, inTimeline[2]!), text), ["f0: 1-40", "f2: 81-120"]);
+  assertEquals(shown([], inTimeline, text), ["f0: 1-40", "f1: 41-80", "f2: 81⋯ 86⋯"]);
 });
 
 Deno.test("quotes: a partial block shows only its own lines, until its function is needed", () => {
@@ -217,7 +220,7 @@ Deno.test("quotes: a block that only returns an error is folded if it never ran,
     return quote!.lines.map(({ at, fold }) => at + fold.trim()).join(" ");
   };
   assertEquals(linesFor("return err", 0), "1 2⋯ 5 6");
-  assertEquals(linesFor("return err", 0, 3), "1 2 3⋯ 5 6");
+  assertEquals(linesFor("return err", 0, 3), "1 2 3 5 6");
   const whole = "1 2 3 4 5 6";
   assertEquals(linesFor("return err", 1), whole);
   assertEquals(linesFor("return err", undefined), whole);

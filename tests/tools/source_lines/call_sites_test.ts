@@ -71,7 +71,7 @@ Deno.test("call sites: a file that only passes on the messages of another is a h
   assertEquals(helpers("lib"), new Set());
   const shared = new CallSites();
   shared.add([at(1)], ["read_ok", "gossip"]);
-  assertEquals(shared.helperFiles(), []);
+  assertEquals(shared.helperFiles(), undefined);
 });
 
 Deno.test("call sites: a file whose handlers return their replies is not a helper", () => {

@@ -208,10 +208,10 @@ test("counts: a thread that only runs the handlers is no background sender", asy
   assertEquals(placesOf(run).margin?.files[0]?.lastMs, {});
 });
 
-test("counts: the blocks with a line in the timeline are flagged", async () => {
+test("counts: the blocks with a line in the timeline name that line", async () => {
   const { lines } = placesOf(await counted(CALLEES, ignoresPeers));
-  assertEquals(lines.functions?.map(({ isInTimeline }) => isInTimeline), [
-    true,
+  assertEquals(lines.functions?.map(({ timelineLine }) => timelineLine), [
+    2,
     undefined,
   ]);
 });
@@ -237,6 +237,27 @@ test("margin: a node whose threads are listed matters more than the blamed one",
   const run = await counted(CALLEES, neverTells);
   const nodes = ["n0", "n1"].map((stuckNode) => placesOf({ ...run, stuckNode }).margin?.node);
   assertEquals(nodes, ["n0", "n1"]);
+});
+
+test("margin: a line that only other nodes ran has their count", async () => {
+  const run = await counted("def f():\n    a() # @never\n    b() # @never", neverTells);
+  const other = run.processes.find(({ node }) => node !== run.blame!.node)!;
+  other.report!.counts![0]!.lines[0]!.count = 7;
+  assertEquals(placesOf(run).margin?.files[0]?.elsewhere, { 2: 7 });
+});
+
+test("counts: without stacks, the file that reads the input is a library if the handlers are elsewhere", async () => {
+  const library = programIn(folder, "def run():\n    sleep(stdin.readline()) # @any\ndef rpc():\n    sleep(1) # @any");
+  const own = programIn(folder, "def total():\n    return known # @read");
+  const run = await observe(BROADCAST, ignoresPeers);
+  const countsOf = ({ count }: typeof own) =>
+    count(run).processes.map(({ report }) => report!.counts!);
+  const ofLibrary = countsOf(library);
+  assertEquals(quoted(run), ["def rpc():"]);
+  for (const [i, counts] of countsOf(own).entries()) {
+    run.processes[i]!.report!.counts = [...counts, ...ofLibrary[i]!];
+  }
+  assertEquals(quoted(run), ["def total():"]);
 });
 
 test("margin: after a restart it says so, and without counts there is none", async () => {

@@ -84,8 +84,8 @@ export interface Block extends Place {
   file: string;
   line: number;
   lastLine: number;
-  /** Whether one of the lines has sent a message of the timeline. */
-  isInTimeline?: boolean | undefined;
+  /** One of the lines that the timeline names, if there is any. */
+  timelineLine?: number | undefined;
   /** Whether the rest of the function around these lines doesn't matter. */
   isPartial?: boolean | undefined;
 }
@@ -98,11 +98,13 @@ export interface Margin {
   files: readonly FileMargin[];
 }
 
-/** The margin of one file. Both records have the numbers of lines as their keys. */
+/** The margin of one file. The records have the numbers of lines as their keys. */
 export interface FileMargin {
   file: string;
   /** The number of times that each line ran. A line whose count is unknown is missing. */
   counts: Readonly<Record<number, number>>;
+  /** For the lines that only other nodes ran: how often those did. */
+  elsewhere?: Readonly<Record<number, number>>;
   /** The time of the last run, for the few lines whose time is shown. */
   lastMs: Readonly<Record<number, number>>;
 }

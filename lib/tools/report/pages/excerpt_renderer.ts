@@ -130,7 +130,7 @@ function linesHtml(
   const lastLineOf = (mark: SourceMark) =>
     lines.findLast(({ at }) => markAt([mark], at))?.at;
   return lines.map((line) => {
-    const { at, fold, lastRun } = line;
+    const { at, fold, history } = line;
     // `at` counts from 1, and `fold` is an ellipsis if later lines are left out.
     const code = new Html(colouredLines[at - 1] + fold);
     const tone = markAt(marks, at)?.tone;
@@ -143,8 +143,8 @@ function linesHtml(
     return [
       markup`<div class="line ${tone}" data-line="${at}">${count}<code style="--indent:${indent}">${code}</code></div>`,
       marks.filter((mark) => lastLineOf(mark) === at).map(remarkHtml),
-      lastRun
-        ? markup`<div class="remark last-run">Line ${at} ${lastRun}.</div>`
+      history
+        ? markup`<div class="remark last-run">Line ${at} ${history}.</div>`
         : "",
     ];
   });

@@ -73,11 +73,11 @@ export function quoteRows(
       : `  ${margin}  ${paint(text, "soft")} `;
   };
   const rows = lines.flatMap((line) => {
-    const { at, text, lastRun } = line;
+    const { at, text, history } = line;
     const code = wrapCode(text.slice(indent), width);
     const marks = quote.marks.filter(({ line }) => line === at);
     const firstGutter = gutter(at, countText(line), markAt(quote.marks, at));
-    return addRemark(code, remarkOf(marks, lastRun), width, style)
+    return addRemark(code, remarkOf(marks, history), width, style)
       .map((row, i) => ((i === 0 ? firstGutter : gutter("")) + row).trimEnd());
   });
   return [heading, ...rows];
@@ -136,13 +136,13 @@ function addRemark(
   return [...code, indent + paint(`^ ${text}`, tone)];
 }
 
-/** Joins the remarks of a line's marks, and the time of its last run. */
+/** Joins the remarks of a line's marks, and the facts about its runs. */
 function remarkOf(
   marks: readonly SourceMark[],
-  lastRun?: string,
+  history?: string,
 ): Remark | undefined {
   const briefs = new Set(marks.map(({ label, brief = label }) => brief));
-  const texts = [...briefs].slice(0, MAX_REMARKS).concat(lastRun ?? []);
+  const texts = [...briefs].slice(0, MAX_REMARKS).concat(history ?? []);
   if (texts.length === 0) return undefined;
   const tone = isNonEmpty(marks) ? TONES[marks[0].tone] : "place";
   return { text: plainText(texts.join("; ")), tone };
