@@ -43,7 +43,7 @@ export interface Case extends Subject {
   trail: Trail;
   /** The messages that took the contradicted write to other nodes. They replace the trail. */
   copies: readonly Mark[];
-  /** The calls that a service has nearly always refused, unless the run is valid, or has a crash or wrong output. */
+  /** The calls that a service has nearly always refused, unless the run is valid, or a crash, wrong output or a cycle of locks says more. */
   refusals?: Refusals | undefined;
   /** The operation for which a node made each call, where that is certain. */
   owners: Owners;
@@ -70,7 +70,7 @@ export function buildCase(result: TestResult): Case {
     !isReplicated({ result, copies });
   const owners = findOwners(subject.table);
   const trail = needsTrail ? followTrail(run, owners) : NO_TRAIL;
-  const refusals = hasFailed && !hasCrashOrWrongOutput
+  const refusals = hasFailed && !hasCrashOrWrongOutput && !trail.lockCycle
     ? findRefusals(run)
     : undefined;
   return { ...run, result, causes, main, trail, copies, refusals, owners };

@@ -54,12 +54,14 @@ const BEYOND_MAELSTROM =
 
 /** Returns the notes on a failure, in the order in which they are shown. */
 export function failureNotes(run: Case, options: TestOptions): Note[] {
-  const { result, causes } = run;
+  const { result, causes, main, trail } = run;
+  // A cycle of locks says more than an observation about one of its transactions.
+  const told = causes.filter((cause) => !trail.lockCycle || cause !== main);
   const notes = [
     ...mistakeNotes(result),
     ...refusalNotes(run.refusals),
-    ...trailNotes(run.trail),
-    ...putHintsLast(causes).flatMap((cause) => causeNotes(cause, result)),
+    ...trailNotes(trail),
+    ...putHintsLast(told).flatMap((cause) => causeNotes(cause, result)),
     ...nodeNotes(run),
     ...beyondMaelstromNotes(run),
     ...STACK_RULES.flatMap((rule) => rule.notes?.(run) ?? []),

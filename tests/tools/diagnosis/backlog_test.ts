@@ -31,6 +31,7 @@ Deno.test("backlog: the first message with an older value is late, long after th
 
 Deno.test("backlog: a message with a newer value shows that the node has skipped one", () => {
   assertEquals(labelOf([10, 30], 9000), undefined);
+  assertEquals(labelOf([], 9000), undefined);
 });
 
 Deno.test("backlog: a resent value is not late, unless it had only gone to another peer", () => {

@@ -73,14 +73,7 @@ export function countDeliveries(subject: Subject): Deliveries | undefined {
     ? sent.filter((message) => hasLostReply(message, table))
     : [];
 
-  // A peer's whole state makes up for its lost messages.
-  const sendersOfState = new Set(
-    byType.flatMap((
-      messages,
-    ) => [...groupBy(messages, ({ src }) => src).values()])
-      .filter((messages) => endsWithState(messages, table))
-      .map(([{ src }]) => src),
-  );
+  const sendersOfState = findSendersOfState(byType, table);
   const isAddition = ({ src }: TracedMessage) => !sendersOfState.has(src);
   const canFall = possibleAdds(history).some((entry) => deltaOf(entry) < 0);
   const mayExplain = isTooLarge
@@ -118,6 +111,19 @@ function findRepeat(
 function hasLostReply(message: TracedMessage, table: MessageTable): boolean {
   const reply = table.firstReplyTo(message);
   return reply !== undefined && isLost(reply);
+}
+
+/** Returns the peers whose whole state has arrived, which makes up for their lost messages. */
+function findSendersOfState(
+  byType: readonly Messages[],
+  table: MessageTable,
+): Set<string> {
+  const splitBySender = (messages: Messages) => [
+    ...groupBy(messages, ({ src }) => src).values(),
+  ];
+  const withState = byType.flatMap(splitBySender)
+    .filter((messages) => endsWithState(messages, table));
+  return new Set(withState.map(([{ src }]) => src));
 }
 
 /**

@@ -161,26 +161,32 @@ function involvesNoThird(
 /**
  * Whether it is clear which transaction holds which lock. The calls of one node
  * don't say which request they serve. There, each transaction must name its own
- * lock first, and the program must take its locks in that order.
+ * lock first, and the calls with a certain owner must show that the program takes
+ * its locks in that order.
  */
 function hasCertainHolders([own, rivals]: LockCycle, owners: Owners): boolean {
   if (own.holder.node !== rivals.holder.node) return true;
   const writes = [...owners].filter(([{ body }]) => body.type === "cas");
-  return isInOrderOf(own.holder, [own.taken, rivals.taken]) &&
-    isInOrderOf(rivals.holder, [rivals.taken, own.taken]) &&
-    [...groupBy(writes, ([, owner]) => owner)].every(([owner, calls]) =>
-      isInOrderOf(owner, calls.map(([call]) => call))
-    );
+  const knownOrders = [...groupBy(writes, ([, owner]) => owner)]
+    .map(([owner, calls]) => listPositions(owner, calls.map(([call]) => call)))
+    .filter((positions) => positions.length > 1);
+  const orders = [
+    listPositions(own.holder, [own.taken, rivals.taken]),
+    listPositions(rivals.holder, [rivals.taken, own.taken]),
+    ...knownOrders,
+  ];
+  const rises = (positions: readonly number[]) =>
+    positions.every((position, i) => position > (positions[i - 1] ?? -1));
+  return knownOrders.length > 0 && orders.every(rises);
 }
 
-/** Whether the first calls for a transaction's keys have the order of its steps. */
-function isInOrderOf(
+/** Returns the positions of a transaction's keys, in the order of the first calls for them. */
+function listPositions(
   entry: HistoryEntry,
   calls: readonly TracedMessage[],
-): boolean {
+): number[] {
   const positions = new Set(calls.map((call) => positionIn(entry, call)));
-  return [...positions].filter((position) => position >= 0)
-    .every((position, i, all) => position > (all[i - 1] ?? -1));
+  return [...positions].filter((position) => position >= 0);
 }
 
 /** Returns the index of a transaction's first step with a call's key, or -1. */

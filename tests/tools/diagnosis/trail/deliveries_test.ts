@@ -71,6 +71,11 @@ Deno.test("deliveries: a number for each attempt doesn't hide the copies", () =>
 Deno.test("deliveries: equal messages without an id may be different additions", () => {
   assertEquals(noteOn(deltas(), TOO_SMALL), COUNTED_DELTAS);
   assertEquals(noteOn(deltas([4, 3, 0, 4]), TOO_LARGE), undefined);
+  const emptyBatches: Script = (run) => {
+    add(run, 0);
+    for (const _ of upTo(3)) tell(run, { delta: 0 });
+  };
+  assertEquals(noteOn(emptyBatches, TOO_LARGE), undefined);
 });
 
 Deno.test("deliveries: equal messages are copies if each addition has its own", () => {
@@ -128,6 +133,7 @@ Deno.test("deliveries: a peer's whole state makes up for its losses, but empty b
   const state = { type: "sync", amounts: AMOUNTS };
   assertEquals(endingWith({ delta: total }), undefined);
   assertEquals(endingWith(state, state), undefined);
+  assertEquals(endingWith(state, { ...state, amounts: [1] }), COUNTED_DELTAS);
   assertEquals(
     endingWith({ delta: 0 }, { delta: 0 }),
     'of 12 "tell" messages to n0, 1 never arrived.',

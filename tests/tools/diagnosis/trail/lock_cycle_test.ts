@@ -35,6 +35,13 @@ function cross(run: Run, node: string): void {
   }
 }
 
+/** Lets n0 serve a transaction on the keys 8 and 7 alone, and lock `keys` for it. */
+function showOrder(run: Run, keys = [8, 7]): void {
+  run.operation({ f: "txn", value: stepsOf([8, 7]) }, () => {
+    for (const key of keys) take(run, "n0", key);
+  });
+}
+
 function trailOf(script: Script) {
   const run = play(script);
   const failed = run.history.findIndex(({ unanswered }) => unanswered);
@@ -46,8 +53,8 @@ const hasCycle = (script: Script) => trailOf(script).lockCycle !== undefined;
 Deno.test("lock cycle: both transactions appear, with the locks that they hold and want", () => {
   const trail = trailOf((run) => {
     begin(run, "n0", 1, 2);
-    begin(run, "n0", 2, 1);
-    cross(run, "n0");
+    begin(run, "n1", 2, 1);
+    cross(run, "n1");
   });
   assertEquals(trail.operations.map(({ index }) => index), [1]);
   assertEquals(trail.marks.map(({ m, labels }) => `${m} ${labels[0]?.text}`), [
@@ -65,26 +72,30 @@ Deno.test("lock cycle: both transactions appear, with the locks that they hold a
 Deno.test("lock cycle: the order of the steps matters only on one node", () => {
   const withOrders = (node: string, first: number[], second: number[]) =>
     hasCycle((run) => {
+      showOrder(run);
       begin(run, "n0", ...first);
       begin(run, node, ...second);
       cross(run, node);
     });
   assertEquals(withOrders("n1", [2, 1], [2, 1]), true);
+  assertEquals(withOrders("n0", [1, 2], [2, 1]), true);
   assertEquals(withOrders("n0", [2, 1], [2, 1]), false);
   assertEquals(withOrders("n0", [1, 2], [1, 2]), false);
 });
 
-Deno.test("lock cycle: on one node, a program that reorders its keys leaves the holders unknown", () => {
+Deno.test("lock cycle: on one node, the holders are known only if the program has kept a request's order before", () => {
   const afterLocking = (...keys: number[]) =>
     hasCycle((run) => {
-      run.operation({ f: "txn", value: stepsOf([8, 7]) }, () => {
-        for (const key of keys) take(run, "n0", key);
-      });
+      showOrder(run, keys);
       begin(run, "n0", 1, 2);
       begin(run, "n0", 2, 1);
       cross(run, "n0");
     });
-  assertEquals([afterLocking(8, 7), afterLocking(7, 8)], [true, false]);
+  assertEquals([afterLocking(8, 7), afterLocking(7, 8), afterLocking(8)], [
+    true,
+    false,
+    false,
+  ]);
 });
 
 Deno.test("lock cycle: a third transaction that may hold a lock rules it out", () => {
