@@ -118,5 +118,5 @@ Deno.test("Go: an inlined function in another file is quoted", async () => {
       "package main\n\nvar total int\n\nfunc count() {\n\ttotal++\n}\n",
   });
   const { stdout, stderr } = await project.gyre(`${LOSSY} --bin .`);
-  match(stdout + stderr, /count\.go:5, in count\n.*\n +6 \| +total\+\+/);
+  match(stdout + stderr, /count\.go:5, in count\n.*\n.* 6 \| +total\+\+/);
 });

@@ -136,26 +136,16 @@ function firstError({ output }: BuildFailure): string | undefined {
 /**
  * Builds a target with its extras, or else without them. So "race" falls back
  * to "plain", "wasm-with-switches" falls back to "wasm", and an observed target
- * then only counts lines. Extras matter more than counters, which are dropped first.
+ * then only counts lines.
  */
 async function buildTarget(order: BuildOrder): Promise<string> {
   const { target } = order;
   const job = await prepare(order);
-  const tryChoices = async ({ hasExtras }: Pick<Attempt, "hasExtras">) => {
-    const tryWith = (hasCounters: boolean) =>
-      withFirstThatBuilds(
-        job.choices,
-        (inputs) => compile(job, { inputs, hasExtras, hasCounters }),
-      );
-    if (!order.countsLines) return await tryWith(false);
-    try {
-      await tryWith(true);
-    } catch (error) {
-      if (!(error instanceof BuildFailure)) throw error;
-      // This also gives errors in the user's code their true columns.
-      await tryWith(false);
-    }
-  };
+  const tryChoices = ({ hasExtras }: Pick<Attempt, "hasExtras">) =>
+    withFirstThatBuilds(
+      job.choices,
+      (inputs) => compileWithOptionalCounters(job, { inputs, hasExtras }),
+    );
   try {
     await tryChoices({ hasExtras: true });
     return commandText(target);
@@ -235,6 +225,24 @@ async function prepare(order: BuildOrder): Promise<Job> {
     : settings.GOROOT;
   const library = isWasm ? libraryFiles(root) : new Map<string, string>();
   return { ...order, settings, host, env, choices, root, library };
+}
+
+/**
+ * Compiles a program with the counters that were ordered, or else without. So an
+ * error in the user's code has its true column.
+ */
+async function compileWithOptionalCounters(
+  job: Job,
+  attempt: Omit<Attempt, "hasCounters">,
+): Promise<void> {
+  if (job.countsLines) {
+    try {
+      return await compile(job, { ...attempt, hasCounters: true });
+    } catch (error) {
+      if (!(error instanceof BuildFailure)) throw error;
+    }
+  }
+  await compile(job, { ...attempt, hasCounters: false });
 }
 
 /** Runs `go build` once. */

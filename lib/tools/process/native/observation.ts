@@ -1,7 +1,7 @@
 /**
  * Records the stack behind each write to stdout of a traced, compiled program,
- * by reading the program's memory. The reports let Gyre show the source line
- * that sent each message.
+ * by reading the program's memory. It also follows the line counters. The reports
+ * let Gyre show the source line that sent each message.
  */
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
@@ -28,8 +28,8 @@ export class Observation {
   readonly #folder: string;
   readonly #clock: NodeClock;
   /**
-   * The recorder of each process that is recorded, by its pid. It is
-   * `undefined` if the program's stacks can't be read.
+   * The recorder of each process, by its pid. It is `undefined` if the program's
+   * stacks can't be read, or its report has been saved.
    */
   readonly #recorders = new Map<number, Recorder | undefined>();
   #hasEnded = false;
