@@ -143,7 +143,7 @@ function involvesNoThird(
   );
   const isFromPair = (call: TracedMessage) =>
     !thirds.some((entry) => maySend(entry, call, table));
-  const isWanted = ({ taken, waiter }: HeldLock, held: HeldLock) => {
+  const isWanted = ({ taken, waiter, refused }: HeldLock, held: HeldLock) => {
     const key = toStoreKey(taken);
     // The first attempts may have failed at an earlier holder's lock.
     const attempts = accesses
@@ -152,7 +152,7 @@ function involvesNoThird(
       .filter((call) => maySend(waiter, call, table));
     // The next step after taking a lock belongs to that lock's holder.
     return attempts.some(({ after }) => after === held.taken.reply) ||
-      attempts.slice(0, 1).some(isFromPair);
+      [...attempts.slice(0, 1), refused[0]].some(isFromPair);
   };
   return isFromPair(own.taken) && isFromPair(rivals.taken) &&
     isWanted(own, rivals) && isWanted(rivals, own);

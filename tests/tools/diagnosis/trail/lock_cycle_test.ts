@@ -150,8 +150,8 @@ Deno.test("lock cycle: a short wait for an earlier holder doesn't hide it", () =
   assertEquals(
     hasCycle((run) => {
       begin(run, "n0", 1, 2);
-      run.operation({ f: "txn", node: "n1", value: stepsOf([2]) }, () => {
-        take(run, "n1", 2);
+      run.operation({ f: "txn", value: stepsOf([2]) }, () => {
+        take(run, "n0", 2);
         fail(run, "n0", 2);
       });
       begin(run, "n1", 2, 1);
