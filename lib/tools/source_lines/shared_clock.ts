@@ -61,8 +61,9 @@ export function shiftLineTimes(report: Report, startUs: number): Report {
     ...line.firstMs !== undefined && { firstMs: shift(line.firstMs) },
     ...line.lastMs !== undefined && { lastMs: shift(line.lastMs) },
   });
-  const counts = report.counts?.map((file) =>
-    file.lines ? { ...file, lines: file.lines.map(shiftLine) } : file
-  );
+  const counts = report.counts?.map((file) => ({
+    ...file,
+    lines: file.lines.map(shiftLine),
+  }));
   return { ...report, counts };
 }

@@ -44,6 +44,16 @@ for (const minor of byForm([9, 15], MINORS)) {
     assertEquals([counts?.get(3), counts?.get(4)], [undefined, 1]);
   });
 
+  test("a program that calls hot code without end has true counts, or none", async () => {
+    const { counts, code } = await observe(
+      "def step():",
+      "    return 1",
+      "sum(step() for _ in range(150_000))",
+      "str(1)",
+    );
+    assertEquals([code, counts?.get(4)], [0, minor < 12 ? undefined : 1]);
+  });
+
   test("the program's own tracer keeps working, and there are no counts", async () => {
     const { counts, stdout } = await observe(
       "import sys",

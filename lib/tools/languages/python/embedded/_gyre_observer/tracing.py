@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import atexit
+import os
 import sys
 from _functools import partial  # type: ignore[import-not-found]
 from _weakref import ref
@@ -21,6 +22,9 @@ if TYPE_CHECKING:
     from types import CodeType, FrameType
     from typing import Any, Callable
 
+# Even a call of hot code is slow, so tracing ends after this many. In real time it
+# goes on, because only line events show an endless loop there.
+hot_calls_left = float("inf") if os.environ["GYRE_REAL_TIME"] == "1" else 100_000
 # The trace function for each code object, by its id. Hot code has none.
 line_traces: dict[int, Any] = {}
 
@@ -81,12 +85,18 @@ def resume_hot_lines() -> None:
 
 @keep_variables
 def trace_call(frame: FrameType, event: str, argument: Any) -> Any:
+    global hot_calls_left
     code = frame.f_code
     if not is_own(code.co_filename):
         return None
     if id(code) not in line_traces:
         line_traces[id(code)] = create_line_trace(code)
-    return line_traces.get(id(code))
+    trace = line_traces.get(id(code))
+    if trace is None:
+        hot_calls_left -= 1
+        if hot_calls_left < 0:
+            sys.settrace(None)  # This gives up the counts, and keeps Gyre's pauses.
+    return trace
 
 
 def create_line_trace(code: CodeType) -> Any:
