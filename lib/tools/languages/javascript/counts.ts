@@ -188,7 +188,7 @@ function countFunction(
   return statements.map((statement) => {
     const { offset, opensBlock, isCountable } = statement;
     const isPassed = (gap: number) => previous <= gap && gap < offset;
-    isCut ||= cuts?.some(isPassed) ?? previous < offset;
+    isCut ||= cuts?.some(isPassed) ?? text.mayThrow(previous, offset);
     isMiscounted = !opensBlock &&
       (isMiscounted || miscountedWaits.some(isPassed));
     if (counters.has(offset) || (opensBlock && statement !== firstStep)) {

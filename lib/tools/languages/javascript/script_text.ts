@@ -80,6 +80,11 @@ export class ScriptText {
     return at;
   }
 
+  /** Whether the code between two offsets does more than open a `try`. */
+  mayThrow(from: number, to: number): boolean {
+    return !/^(try\s*\{\s*)?$/.test(this.#code.slice(from, to));
+  }
+
   callsReject(offset: number): boolean {
     return this.#code.startsWith("reject(", offset);
   }

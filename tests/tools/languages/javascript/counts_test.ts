@@ -74,6 +74,11 @@ Deno.test("counts: after an error, a block has none until V8's next counter", ()
   assertEquals(counts({ periods }), { 1: 1, 5: 1, 7: 1 });
 });
 
+Deno.test("counts: the start of a try can't fail, even if the places of errors are unknown", () => {
+  const { period, counts } = scriptOf("try {", "a();", "b();", "} catch {}");
+  assertEquals(counts({ periods: [period([once])] }), { 1: 1, 2: 1 });
+});
+
 Deno.test("counts: a call of reject doesn't cut its block", () => {
   const { period, counts } = scriptOf("reject(e);", "a();");
   const cuts = [[{ scriptId: "1", lineNumber: 0, columnNumber: 0 }]];
