@@ -79,7 +79,9 @@ test({
     const scrollAway = (pattern: RegExp) =>
       failures.filter((printed) => rowsFrom(pattern, printed) > 24);
     assertEquals(scrollAway(/^( {2}expected|Cause:|Fix:)/m), []);
-    const tall = scrollAway(/^ {2}>.{7,10} \S+ → /m);
+    // A cycle of locks needs two requests and four calls, each with its label.
+    const tall = scrollAway(/^ {2}>.{7,10} \S+ → /m)
+      .filter((printed) => !printed.includes("seem to wait for each other in"));
     assert(
       tall.length <= failures.length / 10,
       `${tall.length} of ${failures.length}`,

@@ -70,7 +70,10 @@ export function buildCase(result: TestResult): Case {
     !isReplicated({ result, copies });
   const owners = findOwners(subject.table);
   const trail = needsTrail ? followTrail(run, owners) : NO_TRAIL;
-  const refusals = hasFailed && !hasCrashOrWrongOutput && !trail.lockCycle
+  // A loop of retries and a cycle of locks already tell of their refused calls.
+  const isLoop = trail.lockCycle !== undefined ||
+    (main !== undefined && isFlood(main));
+  const refusals = hasFailed && !hasCrashOrWrongOutput && !isLoop
     ? findRefusals(run)
     : undefined;
   return { ...run, result, causes, main, trail, copies, refusals, owners };

@@ -61,11 +61,13 @@ const CALL_ROLES: readonly Role[] = ["read", "write", "call", "last"];
 /** Returns one mark for each message that should be shown, by importance. */
 export function markFailure(run: BlamedCase): Mark[] {
   const { cause, table, trail, copies } = run;
-  const evidence = markEvidence(cause?.messages ?? []);
+  // A cycle of locks has all calls that matter, and names their requests.
+  const evidence = trail.lockCycle ? [] : markEvidence(cause?.messages ?? []);
   const leads = markLeads(run, evidence);
   const copiesOf = createCopyLookup(table);
   const chosen = chooseMessages(run, { leads, evidence }, copiesOf);
-  for (const m of findServedRequests(chosen, table)) chosen.add(m);
+  const requests = trail.lockCycle ? [] : findServedRequests(chosen, table);
+  for (const m of requests) chosen.add(m);
   const context = [...chosen].flatMap((m) => mark(table.at(m), "context"));
   const marks = [
     ...trail.marks,

@@ -102,9 +102,9 @@ export class Background {
   }
 
   /** Returns the code of a task, and its start if that sets a time or has never happened. */
-  #partsOf({ code, start }: Task): Part[] {
+  #partsOf({ code, start, isTimedAtStart }: Task): Part[] {
     if (start === undefined) return [code];
-    const isTelling = this.#code.text.hasNumber(start) ||
+    const isTelling = isTimedAtStart ||
       this.#code.constantsOf(start).length > 0 ||
       this.#code.counts.phaseOf(code) === "never";
     return isTelling ? [code, start] : [code];

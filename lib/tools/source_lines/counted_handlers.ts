@@ -23,7 +23,7 @@ interface Inputs {
   settled: number;
 }
 
-/** Returns the lines that ran once for each message like `message`, in the order of their files. */
+/** Returns the lines that ran once for each message with the type of `message`, in the order of their files. */
 export function findLinesRunFor(
   message: TracedMessage,
   table: MessageTable,
@@ -46,13 +46,12 @@ export function findLinesRunFor(
 
 /** Lists the nodes that have counts for the whole run. A restart resets the counts. */
 function listInputs(
-  { src, body }: TracedMessage,
+  { body }: TracedMessage,
   { messages }: MessageTable,
   { byProcess }: RunCounts,
 ): Inputs[] {
   const similar = messages.filter((other) =>
-    other.body.type === body.type && other.arrivals > 0 &&
-    isClient(other.src) === isClient(src)
+    other.body.type === body.type && other.arrivals > 0
   );
   const byNode = groupBy(similar, ({ dest }) => dest);
   const settledUntilMs = (messages.at(-1)?.sentMs ?? 0) - REACTION_MS;

@@ -47,6 +47,7 @@ export class FailureCode {
     const { run, text, helpers } = this.#code;
     const onLeads = findLeads(run)
       .flatMap((lead) => this.#followWithCallees(lead));
+    if (onLeads.length === 0) return [];
     // No lead suspects the rest of their functions, so they need only their line.
     const otherLines = timeline
       .filter((place) => !onLeads.some((part) => contains(part, place)))

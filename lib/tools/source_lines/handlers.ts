@@ -21,7 +21,7 @@ export class Handlers {
   /** The requests that got a successful reply whose stack is known. */
   readonly #answered: readonly TracedMessage[];
   readonly #operations: readonly TracedMessage[];
-  readonly #partsByKind = new Map<string, Part[]>();
+  readonly #partsByType = new Map<string, Part[]>();
 
   constructor(code: CodeIndex) {
     const { run: { table }, stacks } = code;
@@ -78,7 +78,7 @@ export class Handlers {
     });
   }
 
-  /** Returns the outermost of the parts that ran once for each message like `message`. */
+  /** Returns the outermost of the parts that ran once for each message with the type of `message`. */
   #findByCounts(message: TracedMessage): Part[] {
     const { run: { table }, text } = this.#code;
     const parts = this.#partsRunFor(message);
@@ -94,7 +94,7 @@ export class Handlers {
 
   #partsRunFor(message: TracedMessage): Part[] {
     const { run: { table }, text, helpers, counts } = this.#code;
-    return getOrInsert(this.#partsByKind, kindOf(message), () => {
+    return getOrInsert(this.#partsByType, typeLabelOf(message.body), () => {
       const parts = findLinesRunFor(message, table, counts)
         .flatMap((place) => text.partAt(place) ?? [])
         .filter((part) => part.handles || !helpers.has(part));

@@ -57,11 +57,19 @@ function findMissedBlocks(
   outline: Outline,
   counts: readonly LineCounts[],
 ): Block[] {
-  const lines = counts.flatMap((count) => count.lines);
-  const ran = new Set(
-    lines.filter(({ count }) => count > 0).map(({ line }) => line),
+  const byLine = groupBy(
+    counts.flatMap(({ lines }) => lines),
+    ({ line }) => line,
   );
-  const counted = [...new Set(lines.map(({ line }) => line))]
+  // A process without a count for a line may have run it.
+  const ran = new Set(
+    [...byLine]
+      .filter(([, all]) =>
+        all.length < counts.length || all.some(({ count }) => count > 0)
+      )
+      .map(([line]) => line),
+  );
+  const counted = [...byLine.keys()]
     .filter((line) => outline.hasCode(line)).sort((a, b) => a - b);
   const ranInOrder = counted.filter((line) => ran.has(line));
   let ranSoFar = 0;

@@ -165,11 +165,6 @@ export class ProgramText {
     return { file, from: line, to: outline.end(line), isPartial: true };
   }
 
-  /** Whether a part has a number other than 0. */
-  hasNumber(part: Part): boolean {
-    return this.#essentialTextOf(part).some((text) => /\b[1-9]/.test(text));
-  }
-
   linesMatching(pattern: RegExp): CodeLine[] {
     return this.#lines.filter(({ text }) => pattern.test(text));
   }

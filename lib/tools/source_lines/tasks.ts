@@ -10,9 +10,16 @@ import {
 } from "./program_text.ts";
 import type { RunCounts } from "./run_counts.ts";
 
-/** Matches a line that starts a thread, a task or a timer. */
-const STARTS_TASK =
-  /^go |\b(Thread|Timer|create_task|ensure_future|call_later|spawn|setInterval|setTimeout|AfterFunc|every)\(/;
+/** Matches a line that starts a timer. */
+const STARTS_TIMER =
+  /\b(Timer|call_later|setInterval|setTimeout|AfterFunc|every)\(/;
+/** Matches a line that starts a thread or a coroutine. */
+const STARTS_THREAD = /^go |\b(Thread|create_task|ensure_future|spawn)\(/;
+const STARTS_TASK = new RegExp(
+  `${STARTS_TIMER.source}|${STARTS_THREAD.source}`,
+);
+/** Matches a number other than 0, which may be a task's period. */
+const NUMBER = /\b[1-9]/;
 /** Matches a line that waits for some time, or creates a timer to wait for. */
 const SLEEPS = /\b(sleep|tick|NewTicker|NewTimer)\(/i;
 /** Matches a line that opens a closure, such as `go func() {` or `spawn(async move {`. */
@@ -24,6 +31,8 @@ export interface Task {
   code: Part;
   /** The line that starts the task, if that is outside of its code. */
   start?: Part;
+  /** Whether that line says when the task runs. */
+  isTimedAtStart?: boolean;
 }
 
 /** Returns the code that the program starts as tasks, and then the other functions that sleep. */
@@ -46,5 +55,6 @@ function findStarted(line: CodeLine, text: ProgramText): Task[] {
   if (OPENS_CLOSURE.test(line.text)) {
     return [{ code: { ...start, isPartial: false } }];
   }
-  return text.calleesOf(start).map((code) => ({ code, start }));
+  const isTimedAtStart = STARTS_TIMER.test(line.text) || NUMBER.test(line.text);
+  return text.calleesOf(start).map((code) => ({ code, start, isTimedAtStart }));
 }

@@ -17,6 +17,6 @@ node.on("broadcast", ({ message }) => {
 });
 node.on("tell", ({ messages }) => messages.forEach((value) => seen.add(value)));
 node.on("read", () => ({ messages: [...seen] }));
-// Bug (not named): the timer fires only once, before the first request.
+// Bug: the timer fires only once, before the first request.
 // Repair: setInterval(flush, 100);
 setTimeout(flush, 0);

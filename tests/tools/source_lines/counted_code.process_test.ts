@@ -185,9 +185,9 @@ test("counts: of the set-up, a task needs only the lines that give it a time", a
       ?.filter(({ line }) => line < 5)
       .map(({ code, isPartial }) => [code, isPartial]);
   assertEquals(await setUpLines(TIMER), [["period = 0.2", true]]);
-  assertEquals(await setUpLines(TIMER.replace("Thread(", "Timer(5, ")), [
+  assertEquals(await setUpLines(TIMER.replace("Thread(", "Timer(0, ")), [
     ["period = 0.2", true],
-    ["Timer(5, target=gossip).start()", true],
+    ["Timer(0, target=gossip).start()", true],
   ]);
   const withoutCount = TIMER.replace("0.2 # @setup", "0.2");
   assertEquals(await setUpLines(withoutCount), [["period = 0.2", true]]);

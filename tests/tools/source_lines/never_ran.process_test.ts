@@ -6,7 +6,7 @@ import { openSourceFiles } from "../../../lib/tools/source_lines/source_files.ts
 
 /**
  * Returns the first lines of the chosen blocks. The first character of a line of Go says
- * that no node ran it (-), that only one did (1), or that the quoted code ends there (>).
+ * that no node ran it (-), that only one did (1), that one has no count (?), or that the quoted code ends there (>).
  */
 function chosen(
   source: string,
@@ -31,7 +31,7 @@ function chosen(
   });
   const run = {
     processes: [
-      processOf(/^[ >]/, /^[-1]/),
+      processOf(/^[ >]/, /^[-1?]/),
       hasCrashed ? {} : processOf(/^[ >1]/, /^-/),
     ],
   } as unknown as ObservedRun;
@@ -58,6 +58,7 @@ test("never ran: a block that any node ran, or may have run, is not named", () =
     ">  reply()",
   );
   assertEquals(chosen(source), ["a"]);
+  assertEquals(chosen(source.replace("1    lead", "?    lead")), ["a"]);
   assertEquals(chosen(source, { hasCrashed: true }), undefined);
   assertEquals(
     chosen(func("f", "-  for x {\n     y()\n   }", ">  reply()")),
