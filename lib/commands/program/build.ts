@@ -1,5 +1,4 @@
 /** Builds the source that `--bin` names, once, before a command's tests. */
-import process from "node:process";
 import type { Source, Target } from "../../tools/languages/runtime.ts";
 import { keepProgram } from "../../tools/languages/shared/cache.ts";
 import {
@@ -21,16 +20,16 @@ const LONG_BUILD_MS = 2000;
 /**
  * The purpose of a build. Only searches get the race detector or thread switches
  * at locks, because both cost time and memory. A build for "lines" reports the
- * source line that sends each message.
+ * source line that sends each message, and one for "counts" only has line counters.
  */
 export type Purpose =
   | "real-time"
-  | "real-time-test"
   | "virtual-time"
   | "search"
   | "real-time-search"
   | "debugger"
-  | "lines";
+  | "lines"
+  | "counts";
 
 interface Targets {
   native: Target;
@@ -38,18 +37,16 @@ interface Targets {
   wasm?: Target;
   /**
    * Whether the program gets line counters. If the first run has them, its repeat
-   * needs no other build, which takes time and may switch threads at other places.
+   * needs no other build, which could switch threads at other places. A test in
+   * real time measures the program's speed, so it goes without.
    */
-  countsLines?: boolean;
+  countsLines?: true;
+  /** Whether the program repeats a run in virtual time, so that real time is no alternative. */
+  isForRepeat?: true;
 }
 
 const TARGETS: Readonly<Record<Purpose, Targets>> = {
   "real-time": { native: "plain" },
-  // Only Linux can repeat the test with the same program.
-  "real-time-test": {
-    native: "plain",
-    countsLines: process.platform === "linux",
-  },
   "virtual-time": { native: "plain", wasm: "wasm", countsLines: true },
   "search": { native: "race", wasm: "wasm-with-switches", countsLines: true },
   "real-time-search": { native: "race", countsLines: true },
@@ -58,6 +55,13 @@ const TARGETS: Readonly<Record<Purpose, Targets>> = {
     native: "observed",
     wasm: "wasm-observed",
     countsLines: true,
+    isForRepeat: true,
+  },
+  "counts": {
+    native: "plain",
+    wasm: "wasm",
+    countsLines: true,
+    isForRepeat: true,
   },
 };
 
@@ -105,7 +109,7 @@ export async function build(
   { isProbed = false }: BuildOptions = {},
 ): Promise<string> {
   const { compiler } = source;
-  const { native, wasm } = TARGETS[purpose];
+  const { native, wasm, isForRepeat } = TARGETS[purpose];
   // `gyre leaks` repeats no run.
   const countsLines = !isProbed && TARGETS[purpose].countsLines === true;
   const canUseWasm = wasm !== undefined && compiler.wasmCommand !== undefined;
@@ -128,8 +132,7 @@ export async function build(
   }
 
   function fallBackToNative(error: unknown): Promise<string> {
-    // The native build would run in real time, which the search for lines can't use.
-    if (!(error instanceof BuildFailure) || purpose === "lines") throw error;
+    if (!(error instanceof BuildFailure) || isForRepeat) throw error;
     const reason = FIRST_ERROR.exec(error.output)?.[0] ?? error.message;
     return buildFor(native, `, as it can't run as WebAssembly (${reason})`);
   }

@@ -54,9 +54,9 @@ export async function lookForLines(
     options: { ...options, pace: options.pace ?? USUAL_PACE },
     source: options.named && sourceAt(options.named.bin),
     holdMs,
-    build(source) {
+    build(source, purpose) {
       describeStep = () => `building ${source.typed}`;
-      return build(source, "lines", () => {});
+      return build(source, purpose, () => {});
     },
     announce(ms, attempts) {
       const times = attempts > 1 ? `, up to ${attempts} times` : "";

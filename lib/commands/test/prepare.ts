@@ -163,10 +163,7 @@ async function withBuiltProgram(
 ): Promise<TestCommand["options"]> {
   if (!source) return options;
   const isVirtual = Boolean(options.pace);
-  const bin = await build(
-    source,
-    isVirtual ? "virtual-time" : "real-time-test",
-  );
+  const bin = await build(source, isVirtual ? "virtual-time" : "real-time");
   // Virtual time can always run WebAssembly, but the build may have fallen back to native code.
   const expectsWasm = isVirtual && source.compiler.wasmCommand !== undefined;
   const isUnexpectedlyNative = expectsWasm && !isWebAssembly(bin);

@@ -514,6 +514,8 @@ export interface Observer extends Pick<Probe, "install" | "wrap"> {
    * program's tables have an unknown format.
    */
   reader?(memory: Memory): MemoryReader | undefined;
+  /** Whether a program has the line counters that such a reader needs. */
+  hasCounters?(file: ProgramFile): boolean;
   /**
    * Turns the contents of a file into a report, if they aren't one already.
    *

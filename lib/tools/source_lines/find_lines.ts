@@ -11,6 +11,7 @@ import type { TestOptions } from "../runner/options.ts";
 import { inFailedRun, NO_LINES } from "./in_failed_run.ts";
 import {
   lackOfObserver,
+  lacksCounters,
   listObservableRuntimes,
   needsBuild,
 } from "./observable.ts";
@@ -32,10 +33,10 @@ import { openSourceFiles } from "./source_files.ts";
 import { withUnusedCode } from "./unused_code.ts";
 
 /**
- * The way to repeat a run. Two ways use virtual time: with the same program, or
- * with a new build that contains an observer.
+ * The way to repeat a run. All but the first use virtual time: with the same
+ * program, or with a new build for "lines" or for "counts".
  */
-type Way = "real-time" | "same-program" | "new-build";
+type Way = "real-time" | "same-program" | Parameters<FailedRun["build"]>[1];
 
 /** The lacks after which another way would take too long. */
 const FINAL_LACKS: readonly Lack["kind"][] = ["interrupted", "slow"];
@@ -101,7 +102,7 @@ async function findLinesIn(
  */
 async function chooseWayToRepeat(
   { first, options: { bin }, source }: FailedRun,
-): Promise<{ way: Way; fallback?: Way }> {
+): Promise<{ way: Way; fallback?: Way | undefined }> {
   const { waitsForLock } = first.symptoms;
   const lack = await lackOfObserver(bin, source);
   if (lack) throw new NoLines(lack);
@@ -109,13 +110,16 @@ async function chooseWayToRepeat(
   if (waitsForLock && !source) throw new NoLines({ kind: "source" });
   const hasVirtualTime = isWebAssembly(bin) || !await lackOfNative();
   if (!source) return { way: hasVirtualTime ? "same-program" : "real-time" };
+  if (listObservableRuntimes(bin, source).some(needsBuild)) {
+    return { way: "lines" };
+  }
   // Without virtual time for the program, the new build is WebAssembly.
-  const needsNewBuild = !hasVirtualTime ||
-    listObservableRuntimes(bin, source).some(needsBuild);
-  if (needsNewBuild) return { way: "new-build" };
-  // The same program can't follow its locks, but it still counts its lines.
-  if (waitsForLock) return { way: "new-build", fallback: "same-program" };
-  return { way: "same-program" };
+  const fallback = hasVirtualTime ? "same-program" : undefined;
+  if (waitsForLock) return { way: "lines", fallback };
+  if (hasVirtualTime && !lacksCounters(bin, source)) {
+    return { way: "same-program" };
+  }
+  return { way: "counts", fallback };
 }
 
 async function repeatIn(
@@ -143,8 +147,8 @@ async function prepareOptions(
   { options, source, build }: FailedRun,
 ): Promise<TestOptions> {
   if (way === "real-time") return { ...options, pace: undefined };
-  const bin = source && way === "new-build" ? await build(source) : options.bin;
-  return { ...options, bin };
+  if (way === "same-program" || !source) return options;
+  return { ...options, bin: await build(source, way) };
 }
 
 /**

@@ -45,6 +45,13 @@ export function needsBuild({ compiler, observer }: Runtime): boolean {
   return compiler !== undefined && observer?.reader === undefined;
 }
 
+/** Whether a build of a program's source would add line counters that the program lacks. */
+export function lacksCounters(bin: string, source: Source): boolean {
+  const file = programFile(bin, () => readFileSync(bin));
+  return listObservableRuntimes(bin, source)
+    .some(({ observer }) => observer?.hasCounters?.(file) === false);
+}
+
 /**
  * Returns the runtimes that a program may use, without those that have no
  * observer.

@@ -65,8 +65,11 @@ export interface FailedRun {
   options: TestOptions;
   source: Source | undefined;
   holdMs?: ObserverOptions["holdMs"];
-  /** Builds the source with an observer's additions, and returns the program's path. */
-  build(source: Source): Promise<string>;
+  /**
+   * Builds the source, and returns the program's path. A build for "lines" has all of
+   * an observer's additions, and one for "counts" only has line counters.
+   */
+  build(source: Source, purpose: "lines" | "counts"): Promise<string>;
   /** Called before the repeats in real time, to tell the user how long they may take. */
   announce?(msPerAttempt: number, maxAttempts: number): void;
   /** Plays the run again, until it ends or the signal aborts. */

@@ -391,7 +391,7 @@ posixTest(
         const source = { typed: "src", compiler: { build } };
         using _ = withVariables({ XDG_CACHE_HOME: folderWith() });
         await assertRejects(
-          () => failed.build(source as never),
+          () => failed.build(source as never, "lines"),
           Error,
           "observed",
         );

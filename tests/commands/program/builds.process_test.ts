@@ -81,12 +81,12 @@ posixTest(
       "Built src with cc, as there is no tracer. A native build shows more: get one.";
     const targets: Record<Purpose, [native: string, wasm?: string]> = {
       "real-time": ["plain"],
-      "real-time-test": ["plain"],
       "virtual-time": ["plain", "wasm"],
       "search": ["race", "wasm-with-switches"],
       "real-time-search": ["race"],
       "debugger": ["debug"],
       "lines": ["observed", "wasm-observed"],
+      "counts": ["plain", "wasm"],
     };
     for (const [name, [native, wasm]] of Object.entries(targets)) {
       const purpose = name as Purpose;
@@ -106,7 +106,7 @@ posixTest(
 );
 
 posixTest(
-  "build: counters are added only if a repeat may read them",
+  "build: counters are added unless the program is measured, debugged or probed",
   async () => {
     using _computer = fakeComputer();
     using _cache = withVariables({ XDG_CACHE_HOME: folderWith() });
@@ -123,15 +123,11 @@ posixTest(
         "utf8",
       );
     for (
-      const purpose of ["virtual-time", "search", "lines"] as const
+      const purpose of ["virtual-time", "search", "lines", "counts"] as const
     ) {
       assertEquals(await counts(purpose), "true");
     }
     assertEquals(await counts("real-time"), "false");
-    assertEquals(
-      await counts("real-time-test"),
-      `${Deno.build.os === "linux"}`,
-    );
     assertEquals(await counts("debugger"), "false");
     assertEquals(await counts("virtual-time", true), "false");
   },
@@ -189,7 +185,7 @@ posixTest(
         REAL_TIME,
       ]],
       [withoutTracer, "--real-time", go, native, "real", [
-        "build for real-time-test",
+        "build for real-time",
       ]],
     ] as const;
     for (const [replace, flags, bin, result, time, expected] of cases) {

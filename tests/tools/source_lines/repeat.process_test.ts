@@ -85,14 +85,18 @@ for (const [elapsedMs, repeats, reason] of CASES) {
 
 /** Returns the builds and the repeats with which Gyre looks for the lines of a Go program, which all pass. */
 async function stepsFor(
-  waitsForLock: boolean,
-  error?: Error,
+  {
+    hasCounters = false,
+    waitsForLock = false,
+    error = undefined as Error | undefined,
+  },
 ): Promise<string[]> {
   const steps: string[] = [];
   await inFolder({ built: "" }, async (folder) => {
     const bin = join(folder, "first");
+    const mark = hasCounters ? "\xffGyre's counters" : "";
     // WebAssembly has virtual time on every system.
-    writeFileSync(bin, "\0asm");
+    writeFileSync(bin, `\0asm${mark}`, "latin1");
     const { result, options } = failedTest();
     const ended = endedRun(result, options);
     const first = examine(ended) as Failed;
@@ -101,8 +105,8 @@ async function stepsFor(
       first: { ...first, symptoms: { ...first.symptoms, waitsForLock } },
       options: { ...options, bin, pace: undefined },
       source: sourceIn(folder, compiler),
-      build() {
-        steps.push("build");
+      build(_source, purpose) {
+        steps.push(`build ${purpose}`);
         return error
           ? Promise.reject(error)
           : Promise.resolve(join(folder, "built"));
@@ -116,14 +120,25 @@ async function stepsFor(
   return steps;
 }
 
-test("repeat: a Go program is repeated once, without a new build", async () => {
-  assertEquals(await stepsFor(false), ["play first"]);
+test("repeat: a program with counters is repeated once, and only its locks need a new build", async () => {
+  assertEquals(await stepsFor({ hasCounters: true }), ["play first"]);
+  const [step] = await stepsFor({ hasCounters: true, waitsForLock: true });
+  assertEquals(step, "build lines");
 });
 
-test("repeat: if the build for locks doesn't show the failure, the first program is repeated, unless the user has interrupted", async () => {
-  assertEquals(await stepsFor(true), ["build", "play built", "play first"]);
-  assertEquals(await stepsFor(true, new Error()), ["build", "play first"]);
-  assertEquals(await stepsFor(true, new InterruptedBuild()), ["build"]);
+test("repeat: if a new build doesn't show the failure, the first program is repeated, unless the user has interrupted", async () => {
+  assertEquals(await stepsFor({}), [
+    "build counts",
+    "play built",
+    "play first",
+  ]);
+  assertEquals(await stepsFor({ error: new Error() }), [
+    "build counts",
+    "play first",
+  ]);
+  assertEquals(await stepsFor({ error: new InterruptedBuild() }), [
+    "build counts",
+  ]);
 });
 
 test("repeat: one that misses a limit again doesn't pass because Gyre has lagged", () => {

@@ -6,6 +6,7 @@
  * fixed mark, a string of JSON with the line of each counter, and the counters.
  */
 import { Buffer } from "node:buffer";
+import type { ProgramFile } from "../runtime.ts";
 import type { Counters, Memory } from "../shared/observer.ts";
 import { findMarks, readImage } from "./image.ts";
 
@@ -14,6 +15,11 @@ const MARK = Buffer.from("\xffGyre's counters", "latin1");
 /** The offsets in a record. */
 const RECORD = { lines: 16, linesLength: 24, counts: 32 };
 const COUNTER_BYTES = 8;
+
+/** Whether a program was built with counters. */
+export function hasCounters(file: ProgramFile): boolean {
+  return file.bytes().includes(MARK);
+}
 
 /** Returns the counters of each of the user's packages. */
 export function findCounters(memory: Memory): Counters[] {

@@ -12,7 +12,7 @@ import type {
   Writer,
 } from "../shared/observer.ts";
 import type { Observer } from "../runtime.ts";
-import { findCounters } from "./counters.ts";
+import { findCounters, hasCounters } from "./counters.ts";
 import { findMarks, readImage } from "./image.ts";
 import { type LineTable, readLineTable } from "./line_table.ts";
 import { readUnreleased } from "./unreleased.ts";
@@ -34,6 +34,7 @@ const ARGUMENTS = { buffers: 8, result: 24 };
 /** The observer for Go. */
 export const observer: Observer = {
   reader,
+  hasCounters,
   findsLocks: true,
   functionStart: /\bfunc\b/,
 };
