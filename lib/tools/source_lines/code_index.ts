@@ -92,10 +92,11 @@ export class CodeIndex {
     return this.text.constantsOf(part, isFixed).slice(0, MAX_CONSTANTS);
   }
 
-  /** Returns the loops that read the input, except for one-liners and those in the files of helpers. */
+  /** Returns the loops that read the input, except for one-liners, unused ones, and those in the files of helpers. */
   mainLoops(): Part[] {
-    return this.text.loops().filter(({ file, from, to }) =>
-      from < to && !this.helpers.hasFile(file)
+    return this.text.loops().filter((loop) =>
+      loop.from < loop.to && !this.helpers.hasFile(loop.file) &&
+      this.counts.phaseOf(loop) !== "never"
     );
   }
 }

@@ -77,6 +77,14 @@ export class Helpers {
     return [first, ...callers.filter((place) => !isInHelper(place))];
   }
 
+  /** Starts a stack at its first call outside of helpers, unless that is only the main loop's. */
+  skipWrappers(stack: Stack): Stack {
+    const [first] = this.strip(stack);
+    const part = first && this.#text.partAt(first);
+    if (!first || !part || this.#parts.has(idOf(part))) return stack;
+    return stack.slice(stack.indexOf(first));
+  }
+
   /**
    * Adds a stack's calls from the inside out, as long as they are in helpers. A
    * helper either sends several types of messages, or only wraps a call of a

@@ -50,11 +50,9 @@ export function findPlaces(repeat: Repeat, files: SourceFiles): Places {
   const code = new CodeIndex(run, index, files);
   const failureCode = new FailureCode(code);
   const addSourceText = quoter(run, files);
-  // A helper's line is shown only if no other line has a part in a message.
-  const tellingStacks = stacks.map((stack) => {
-    const stripped = failureCode.withoutHelpers(stack);
-    return (stripped.length > 0 ? stripped : stack).map(addSourceText);
-  });
+  const tellingStacks = stacks.map((stack) =>
+    code.helpers.skipWrappers(stack).map(addSourceText)
+  );
   const senders = { stacks: tellingStacks, byMessage };
   const timeline = run.marks
     .flatMap(({ m }) => lookUpSenderStack(m, senders).slice(0, 1));

@@ -14,7 +14,7 @@ async function append(key, entry) {
 node.on("send", async ({ key, msg }) => {
   const { value: offset = 0 } = await tailOf(key).read();
   // Bug: the entry is stored before its offset is reserved.
-  await append(key, { offset, msg });
+  await append(key, [offset, msg]);
   const { code } = await tailOf(key).cas(offset, offset + 1);
   return code ? { type: "error", code: 13 } : { offset };
 });
@@ -22,8 +22,7 @@ node.on("poll", async ({ offsets }) => {
   const msgs = {};
   for (const [key, start] of Object.entries(offsets)) {
     const { value: log = [] } = await logOf(key).read();
-    msgs[key] = log.filter(({ offset }) => offset >= start)
-      .map(({ offset, msg }) => [offset, msg]);
+    msgs[key] = log.filter(([offset]) => offset >= start);
   }
   return { msgs };
 });

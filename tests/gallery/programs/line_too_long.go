@@ -34,7 +34,7 @@ func main() {
 			values = append(values, m.Body["value"])
 			continue
 		case "broadcast":
-			// Bug (not named): the message grows without a bound.
+			// Bug (quoted): the message grows without a bound.
 			history := strings.Repeat("seen;", 2000*len(values))
 			for _, node := range nodes {
 				body := map[string]any{"type": "copy", "value": m.Body["message"], "history": history}

@@ -2,6 +2,7 @@
 import { deltaOf } from "../../../testing/checkers/counter_sums.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { possibleAdds } from "../../../testing/checkers/reads.ts";
+import { isNonZeroId } from "../../../testing/causes/messages/linker.ts";
 import type { TracedMessage } from "../../../testing/causes/messages/message.ts";
 import type { MessageTable } from "../../../testing/causes/messages/table.ts";
 import { canonical } from "../../../util/canonical.ts";
@@ -29,13 +30,31 @@ export function groupCopies(
   sent: readonly TracedMessage[],
   table: MessageTable,
 ): Copies[] {
-  const byId = groupById(sent, table);
+  const byId = groupByMessageId(sent, table) ?? groupById(sent, table);
   if (byId) return byId;
   const names = listFields(sent, table).map(({ name }) => name);
   const groups = groupByFields(sent, names, table);
   return names.length > 0 && hasContentPerAddition(groups, table)
     ? groups
     : sent.map((message) => [message]);
+}
+
+/** Groups messages by their `msg_id`, if a sender repeats it, but only with the same content. */
+function groupByMessageId(
+  sent: readonly TracedMessage[],
+  table: MessageTable,
+): Copies[] | undefined {
+  if (!sent.every(({ body }) => isNonZeroId(body.msg_id))) return undefined;
+  const groups = [
+    ...groupBy(sent, ({ src, body }) => `${src} ${body.msg_id}`).values(),
+  ];
+  // Some nodes give all their messages the same id.
+  const senders = new Set(sent.map(({ src }) => src));
+  const isInformative = senders.size < groups.length &&
+    groups.length < sent.length;
+  const hasOneContent = (copies: Copies) =>
+    new Set(copies.map((copy) => table.contentOf(copy))).size === 1;
+  return isInformative && groups.every(hasOneContent) ? groups : undefined;
 }
 
 /**

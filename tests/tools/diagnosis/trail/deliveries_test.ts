@@ -68,6 +68,24 @@ Deno.test("deliveries: a number for each attempt doesn't hide the copies", () =>
   assertEquals(noteOn(numbered, TOO_SMALL), COUNTED_BATCHES);
 });
 
+Deno.test("deliveries: a repeated msg_id marks a copy, unless all messages have the same", () => {
+  const resent = (idOf: (i: number) => number): Script => (run) =>
+    AMOUNTS.forEach((delta, i) => {
+      add(run, 1);
+      add(run, delta - 1);
+      const fates = [[LOST, {}], [LOST, LOST]][i] ?? [{}];
+      for (const fate of fates) tell(run, { delta, msg_id: idOf(i) }, fate);
+    });
+  assertEquals(
+    noteOn(resent((i) => i + 1), TOO_SMALL),
+    'of 10 different "tell" messages to n0, 1 never arrived.',
+  );
+  assertEquals(
+    noteOn(resent(() => 1), TOO_SMALL),
+    'of 12 "tell" messages to n0, 3 never arrived.',
+  );
+});
+
 Deno.test("deliveries: equal messages without an id may be different additions", () => {
   assertEquals(noteOn(deltas(), TOO_SMALL), COUNTED_DELTAS);
   assertEquals(noteOn(deltas([4, 3, 0, 4]), TOO_LARGE), undefined);
