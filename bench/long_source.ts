@@ -12,7 +12,9 @@ import { BRIEF } from "../lib/tools/report/story/style.ts";
 import { readSources } from "../lib/tools/source/own_source.ts";
 import { findBlocksThatNeverRan } from "../lib/tools/source_lines/never_ran.ts";
 import { ProgramText } from "../lib/tools/source_lines/program_text.ts";
+import { RunCounts } from "../lib/tools/source_lines/run_counts.ts";
 import { openSourceFiles } from "../lib/tools/source_lines/source_files.ts";
+import { findTasks } from "../lib/tools/source_lines/tasks.ts";
 import { alignColumns } from "../lib/util/columns.ts";
 
 const [SMALL, LARGE] = [1500, 15_000];
@@ -71,18 +73,16 @@ async function layOut(file: string, lastLine: number): Promise<void> {
   const text = new ProgramText([file], ["echo"], sources);
   const whole = { file, from: 1, to: lastLine };
   text.handlersOf("echo", file);
-  text.background();
   text.calleesOf(whole);
   text.withoutBranches(whole);
-  const missed = Array.from({ length: lastLine }, (_, i) => i + 1);
-  const ran = missed.filter((line) => line % 5 === 0);
-  const counts = [{ file, ran, missed }];
+  const lines = Array.from({ length: lastLine }, (_, i) => (
+    { line: i + 1, count: i % 5 === 4 ? 1 : 0 }
+  ));
+  const counts = [{ file, lines }];
   const report = { runtime: "", stacks: [], writes: [], counts };
-  findBlocksThatNeverRan(
-    { processes: [{ node: "n0", report }] },
-    "reaper",
-    sources,
-  );
+  const run = { processes: [{ node: "n0", report }] };
+  findTasks(text, new RunCounts(run, sources));
+  findBlocksThatNeverRan(run, "reaper", sources);
   const places: SourceMark[] = [
     { file, line: lastLine, kind: "sent", tone: "blamed", label: "Sent here" },
   ];

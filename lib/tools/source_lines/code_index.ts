@@ -11,7 +11,7 @@ import type { Stack } from "../languages/shared/observer.ts";
 import { isOwnFile } from "../languages/shared/own_files.ts";
 import { Helpers } from "./helpers.ts";
 import type { Repeat } from "./failed_repeat.ts";
-import { type Part, ProgramText } from "./program_text.ts";
+import { type Part, ProgramText, withoutDuplicates } from "./program_text.ts";
 import { RunCounts } from "./run_counts.ts";
 import type { SenderIndex } from "./senders.ts";
 import type { SourceFiles } from "./source_files.ts";
@@ -89,7 +89,12 @@ export class CodeIndex {
       const isInside = phase === "unknown" && around !== undefined;
       return (isInside ? this.counts.phaseOf(around) : phase) === "set-up";
     };
-    return this.text.constantsOf(part, isFixed).slice(0, MAX_CONSTANTS);
+    const direct = this.text.constantsOf(part, isFixed);
+    // A definition such as `make(chan int, size)` may name another one.
+    const indirect = direct.flatMap((one) =>
+      this.text.constantsOf(one, isFixed)
+    );
+    return withoutDuplicates([...direct, ...indirect]).slice(0, MAX_CONSTANTS);
   }
 
   /** Returns the loops that read the input, except for one-liners, unused ones, and those in the files of helpers. */

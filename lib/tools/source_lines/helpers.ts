@@ -5,6 +5,7 @@
  * A dispatcher passes incoming messages on to their handlers. A part is a
  * function, or a dispatcher's branch for one type of message.
  */
+import { parse } from "node:path";
 import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
@@ -13,6 +14,9 @@ import { keyOf } from "./place_key.ts";
 import { idOf, type Part, type ProgramText } from "./program_text.ts";
 import type { RunCounts } from "./run_counts.ts";
 import type { SenderIndex } from "./senders.ts";
+
+/** Matches a line that loads another file, in Python or JavaScript. */
+const IMPORT = /\b(import|from|require)\b/;
 
 /** The helpers of one program, as the stacks of its messages show them. */
 export class Helpers {
@@ -122,8 +126,8 @@ export class Helpers {
 
 /**
  * Recognises a library if all messages have the same stack, because another
- * thread prints them. It reads the input, while other files have the code that ran for
- * single types of requests.
+ * thread prints them. It reads the input, and a file whose code ran for single
+ * types of requests imports it.
  */
 function findLibraryFiles(
   table: MessageTable,
@@ -133,7 +137,11 @@ function findLibraryFiles(
   const handlerFiles = listOperationRequests(table)
     .flatMap((request) => findLinesRunFor(request, table, counts))
     .map(({ file }) => file);
-  if (handlerFiles.length === 0) return [];
-  return text.loops().map(({ file }) => file)
-    .filter((file) => !handlerFiles.includes(file));
+  const imports = text.linesMatching(IMPORT)
+    .filter(({ file }) => handlerFiles.includes(file));
+  const isImported = (library: string) =>
+    imports.some(({ file, text }) =>
+      file !== library && text.split(/[^\w-]+/).includes(parse(library).name)
+    );
+  return text.loops().map(({ file }) => file).filter(isImported);
 }

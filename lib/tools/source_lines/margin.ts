@@ -114,14 +114,23 @@ function createTimeChooser(
   }
 
   return (file, lines) => {
+    const { functions } = files(file);
+    // The first line of a loop counts only its starts, so it seems to stop early.
+    const children = groupBy(
+      lines,
+      ({ line }) => functions.outline.parent(line),
+    );
+    const goesOnInside = ({ line, lastMs }: TimedLine) =>
+      children.get(line)?.some((inner) =>
+        (inner.lastMs ?? -Infinity) > lastMs + REACTION_MS
+      );
     const telling = lines.flatMap(({ line, count, firstMs, lastMs }) => {
       if (count === 0 || firstMs === undefined || lastMs === undefined) {
         return [];
       }
       const isSender = sendingKeys.has(keyOf({ file, line }));
       return { line, count, firstMs, lastMs, isSender };
-    }).filter((timed) => isTelling(file, timed));
-    const { functions } = files(file);
+    }).filter((timed) => isTelling(file, timed) && !goesOnInside(timed));
     const byFunction = groupBy(
       telling,
       ({ line }) => functions.around(line).from,

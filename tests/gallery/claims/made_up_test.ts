@@ -131,7 +131,8 @@ const OF_UNREACHED: Record<typeof UNREACHED[number], Example> = {
     falseWith: { files: {} },
   },
   "no-counts": {
-    text: "Not checked for code that never ran: for that, --bin must name the source.",
+    text:
+      "Not checked for code that never ran: for that, --bin must name the source.",
     trueWith: {
       results: { lines: { lack: { kind: "source" } } },
     },

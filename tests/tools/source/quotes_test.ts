@@ -130,7 +130,10 @@ Deno.test("quotes: beyond 90 lines, a block is left out, and a mark keeps only i
 
 Deno.test("quotes: a mark of a separate bug gets only its line", () => {
   const race = mark(4, { kind: "data-race", tone: "related" });
-  assertEquals(shown([race], [block(12, 13)]), ["third: 12-13", "first: 1⋯ 4⋯"]);
+  assertEquals(shown([race], [block(12, 13)]), [
+    "third: 12-13",
+    "first: 1⋯ 4⋯",
+  ]);
 });
 
 Deno.test("quotes: each mark is shown, the limit holds, and no code is hidden without a sign", async () => {
@@ -188,9 +191,19 @@ Deno.test("quotes: a block with a line in the timeline gets its room first, but 
   const text = functionsOf(40, 40, 40);
   const blocks = [block(1, 40), block(41, 80), block(81, 120)];
   assertEquals(shown([], blocks, text), ["f0: 1-40", "f1: 41-80"]);
-  const inTimeline = blocks.map((one) => ({ ...one, timelineLine: one.line + 5 }));
-  assertEquals(shown([], blocks.with(2, inTimeline[2]!), text), ["f0: 1-40", "f2: 81-120"]);
-  assertEquals(shown([], inTimeline, text), ["f0: 1-40", "f1: 41-80", "f2: 81⋯ 86⋯"]);
+  const inTimeline = blocks.map((one) => ({
+    ...one,
+    timelineLine: one.line + 5,
+  }));
+  assertEquals(shown([], blocks.with(2, inTimeline[2]!), text), [
+    "f0: 1-40",
+    "f2: 81-120",
+  ]);
+  assertEquals(shown([], inTimeline, text), [
+    "f0: 1-40",
+    "f1: 41-80",
+    "f2: 81⋯ 86⋯",
+  ]);
 });
 
 Deno.test("quotes: a partial block shows only its own lines, until its function is needed", () => {

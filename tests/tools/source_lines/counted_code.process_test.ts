@@ -1,5 +1,6 @@
 /** The counts of a repeat choose the quoted code, and fill its margin. */
 import { assertEquals } from "@std/assert";
+import { parse } from "node:path";
 import { inFailedRun } from "../../../lib/tools/source_lines/in_failed_run.ts";
 import type { Repeat } from "../../../lib/tools/source_lines/failed_repeat.ts";
 import { findPlaces } from "../../../lib/tools/source_lines/places.ts";
@@ -106,8 +107,13 @@ def read(self):
     if self.values: # @${runsFor}
         work()`;
   const quotesRead = async (runsFor: string) =>
-    quoted(await counted(source(runsFor), neverTells))?.includes("def read(self):");
-  assertEquals([await quotesRead("read"), await quotesRead("any")], [false, true]);
+    quoted(await counted(source(runsFor), neverTells))?.includes(
+      "def read(self):",
+    );
+  assertEquals([await quotesRead("read"), await quotesRead("any")], [
+    false,
+    true,
+  ]);
 });
 
 const CALLEES = `def on_read(request):
@@ -189,6 +195,18 @@ test("counts: of the set-up, a task needs only the lines that give it a time", a
     ["period = 0.2", true],
     ["Timer(0, target=gossip).start()", true],
   ]);
+  assertEquals(
+    await setUpLines(
+      TIMER.replace("0.2 #", "2 * retries #").replace("= 0 #", "= 3 #").replace(
+        ", retries)",
+        ")",
+      ),
+    ),
+    [
+      ["period = 2 * retries", true],
+      ["retries = 3", true],
+    ],
+  );
   const withoutCount = TIMER.replace("0.2 # @setup", "0.2");
   assertEquals(await setUpLines(withoutCount), [["period = 0.2", true]]);
   // A variable that changes later has no single definition.
@@ -235,20 +253,33 @@ test("margin: it has the counts of the blamed node, without the first lines of f
 
 test("margin: a node whose threads are listed matters more than the blamed one", async () => {
   const run = await counted(CALLEES, neverTells);
-  const nodes = ["n0", "n1"].map((stuckNode) => placesOf({ ...run, stuckNode }).margin?.node);
+  const nodes = ["n0", "n1"].map((stuckNode) =>
+    placesOf({ ...run, stuckNode }).margin?.node
+  );
   assertEquals(nodes, ["n0", "n1"]);
 });
 
 test("margin: a line that only other nodes ran has their count", async () => {
-  const run = await counted("def f():\n    a() # @never\n    b() # @never", neverTells);
+  const run = await counted(
+    "def f():\n    a() # @never\n    b() # @never",
+    neverTells,
+  );
   const other = run.processes.find(({ node }) => node !== run.blame!.node)!;
   other.report!.counts![0]!.lines[0]!.count = 7;
   assertEquals(placesOf(run).margin?.files[0]?.elsewhere, { 2: 7 });
 });
 
-test("counts: without stacks, the file that reads the input is a library if the handlers are elsewhere", async () => {
-  const library = programIn(folder, "def run():\n    sleep(stdin.readline()) # @any\ndef rpc():\n    sleep(1) # @any");
-  const own = programIn(folder, "def total():\n    return known # @read");
+test("counts: without stacks, the file that reads the input is a library if the handlers import it", async () => {
+  const library = programIn(
+    folder,
+    "def run():\n    sleep(stdin.readline()) # @any\ndef rpc():\n    sleep(1) # @any",
+  );
+  const own = programIn(
+    folder,
+    `def total():\n    return known # @read\nimport ${
+      parse(library.file).name
+    }`,
+  );
   const run = await observe(BROADCAST, ignoresPeers);
   const countsOf = ({ count }: typeof own) =>
     count(run).processes.map(({ report }) => report!.counts!);
@@ -294,6 +325,10 @@ test("margin: a task's last run is shown if it has missed some turns, or never w
   assertEquals(await lastRuns("setup", "5x0-8000"), {});
   assertEquals(await lastRuns("20x0-2000", "5x0-500"), { 3: 2000, 4: 500 });
   assertEquals(await lastRuns("setup", "never"), { 3: -5 });
+  const loop =
+    "Thread(target=f)\ndef f():\n  for a in b: # @1x0-0\n    c() # @9x0-9000";
+  const run = await counted(loop, gossips(1), LONG_COUNTER);
+  assertEquals(placesOf(run).margin?.files[0]?.lastMs, {});
 });
 
 test("margin: it is dropped if the story keeps a failed run that differs from the repeat", async () => {

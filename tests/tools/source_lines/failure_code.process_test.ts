@@ -226,7 +226,12 @@ test("lines: the blocks that never ran need counts", async () => {
   const failed = { options: { bin } } as unknown as FailedRun;
   const unused = () => {
     const files = openSourceFiles();
-    const { lines } = withUnusedCode(findPlaces(run, files), failed, run, files);
+    const { lines } = withUnusedCode(
+      findPlaces(run, files),
+      failed,
+      run,
+      files,
+    );
     return [lines.neverRan, lines.lack];
   };
   assertEquals(unused(), [[], undefined]);

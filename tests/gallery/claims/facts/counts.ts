@@ -91,7 +91,7 @@ export const COUNTS = {
   },
   "deliveries": {
     fact:
-      'The peers sent so many messages before the wrong reply, with these fates. "Different" counts equal messages of a sender once.',
+      'The peers sent so many messages before the wrong reply, with these fates. "Different" counts equal messages of a sender once, or those with one id.',
     checks: [
       says(
         'the only "{type}" message to {dest} {fate}',
@@ -107,17 +107,23 @@ export const COUNTS = {
         'of {total} [{unit} ]"{type}" messages to {dest}, <all arrived|{lost} never arrived>[, and {again} arrived more than once][. {unconfirmed} arrived, but <its reply was|their replies were> lost]',
         (run, { total, unit, type, dest, lost, again, unconfirmed }) => {
           const inputs = inputsOf(run, dest, type);
-          const groups = unit === "different"
-            ? copiesAmong(inputs)
-            : inputs.map((one) => [one]);
-          const has = (text: string, test: (copies: Message[]) => boolean) =>
-            groups.filter(test).length === toCount(text);
+          const byId = Map.groupBy(
+            inputs,
+            (one) => `${one.src} ${one.body.msg_id}`,
+          );
+          const groupings = unit === "different"
+            ? [copiesAmong(inputs), [...byId.values()]]
+            : [inputs.map((one) => [one])];
           const untilMs = wrongReply(run, dest)?.t;
-          return has(total, () => true) &&
-            has(lost, (copies) => copies.every(isLost)) &&
-            has(again, (copies) => countArrivals(copies, untilMs) > 1) &&
-            (!unconfirmed ||
-              has(unconfirmed, ([one]) => !!one?.reply && isLost(one.reply)));
+          return groupings.some((groups) => {
+            const has = (text: string, test: (copies: Message[]) => boolean) =>
+              groups.filter(test).length === toCount(text);
+            return has(total, () => true) &&
+              has(lost, (copies) => copies.every(isLost)) &&
+              has(again, (copies) => countArrivals(copies, untilMs) > 1) &&
+              (!unconfirmed ||
+                has(unconfirmed, ([one]) => !!one?.reply && isLost(one.reply)));
+          });
         },
       ),
     ],

@@ -51,7 +51,12 @@ Deno.test("counts: the terminal shows them where they change, with last runs and
 
 Deno.test("counts: a block that only other nodes ran says so once", () => {
   const counts = { 2: 0, 3: 0 };
-  const file = { file: "node.py", counts, lastMs: {}, elsewhere: { 2: 7, 3: 7 } };
+  const file = {
+    file: "node.py",
+    counts,
+    lastMs: {},
+    elsewhere: { 2: 7, 3: 7 },
+  };
   assertEquals(rowsOf({ ...marginOf({}), files: [file] }).slice(2, 4), [
     "  0×   2 |     lock.acquire()  ← ran 7× in other nodes",
     "       3 |     if value in known:",
