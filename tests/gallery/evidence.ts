@@ -45,7 +45,7 @@ function falseRows(
     .map(([, ...row]) => row.join(" "));
   if (rows.length === 0) return [];
   const wide = printed.match(
-    /^ {2}[ >?] .{6,9} \S+ → .*|^ {2}(?: *[\d,]+×)? *>? +\d+ \|.*/gm,
+    /^ {2}[ >?] .{6,9} \S+ → .*|^ {2}(?: *(?:[\d,]+×|\?))? *>? +\d+ \|.*/gm,
   )!
     .filter(({ length }) => length > 100);
   const marked = marks.map(({ m }) => m).sort((a, b) => a - b);
@@ -152,7 +152,7 @@ function falseSource(
   { story, read }: Run,
 ): string[] {
   const rows = [
-    ...printed.matchAll(/^ {2}(?: *[\d,]+×)? *>? +(\d+) \| (.*)/gm),
+    ...printed.matchAll(/^ {2}(?: *(?:[\d,]+×|\?))? *>? +(\d+) \| (.*)/gm),
   ];
   const explains = /^No (further )?lines|^ {2}(Gyre|This file|A script) /m.test(
     printed,

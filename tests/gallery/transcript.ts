@@ -84,14 +84,14 @@ export function assertExpected({ path }: Entry, transcript: string): void {
 }
 
 function excerptsOf(name: string, transcript: string): string[] {
-  const excerpt = RegExp(`^  ${name}:.*(\\n[ \\d,×>]+\\|.*)*`, "gm");
+  const excerpt = RegExp(`^  ${name}:.*(\\n[ \\d,×?>]+\\|.*)*`, "gm");
   return transcript.match(excerpt) ?? [];
 }
 
 /** Whether a transcript names or marks the line of the entry's bug. */
 function marksBug({ name, bug }: Entry, transcript: string): boolean {
   if (bug === undefined) return false;
-  const markedLine = RegExp(`^[ \\d,×]+> +${bug.line} \\|`, "m");
+  const markedLine = RegExp(`^[ \\d,×?]+> +${bug.line} \\|`, "m");
   return RegExp(`${name}:${bug.line}\\b`).test(transcript) ||
     excerptsOf(name, transcript).some((text) => markedLine.test(text));
 }

@@ -6,7 +6,7 @@ export const LEAST_SHARE = 0.9;
 export const MOST_LINES = 60;
 
 /** Matches a row of an excerpt, such as `  25× > 12 | code  ← remark`. */
-const EXCERPT_ROW = /^(?: +[\d,]+×)?[ >]*(\d+) \|(.*?)(?: +← .*)?$/gm;
+const EXCERPT_ROW = /^(?: +(?:[\d,]+×|\?))?[ >]*(\d+) \|(.*?)(?: +← .*)?$/gm;
 
 const withoutSpaces = (text: string) => text.replace(/\s/g, "");
 

@@ -2,33 +2,49 @@
 import { formatSeconds } from "../../testing/causes/phrases.ts";
 import { formatThousands } from "../../util/format_thousands.ts";
 import type { FileMargin, Margin } from "../diagnosis/analysis/source_lines.ts";
+import type { Outline } from "./outline.ts";
 import type { Quote, QuotedLine } from "./quote.ts";
+
+/** Matches a line that opens a block of statements, and not a literal or a list of arguments. */
+const OPENS_STATEMENTS =
+  /^(\} )?(async )?(if|else|elif|for|while|loop|case|default|try|except|catch|finally|with|def|func|fn|function)\b.*[{:]$/;
 
 /**
  * Shows a count wherever it changes, and again after the block in which it
- * stood. So a line without a count ran as often as the one above.
+ * stood. So a line without a count ran as often as the one above. If that would
+ * be a guess, because the line is in another block, it gets a "?".
  */
 export function withCounts(
   lines: readonly QuotedLine[],
+  outline: Outline,
   margin: FileMargin | undefined,
 ): QuotedLine[] {
-  let shown: { count: number; depth: number } | undefined;
+  let shown: { count: number | "?"; depth: number } | undefined;
+  /** The line that opens the block of the last line with a count. */
+  let countedBlock: number | undefined;
+  const isPlainStatement = (at: number) =>
+    outline.hasCode(at) && outline.end(at) === at &&
+    OPENS_STATEMENTS.test(outline.text(outline.parent(at)));
   return lines.map((line) => {
-    const count = margin?.counts[line.at];
+    const { at, text } = line;
+    const isInDoubt = shown !== undefined && isPlainStatement(at) &&
+      outline.parent(at) !== countedBlock;
+    const count = margin?.counts[at] ?? (isInDoubt ? "?" : undefined);
     if (count === undefined) return line;
-    const depth = line.text.search(/\S/);
+    countedBlock = outline.parent(at);
+    const depth = text.search(/\S/);
     const isNew = count !== shown?.count || depth < shown.depth;
     if (isNew) shown = { count, depth };
-    const elsewhere = isNew ? margin?.elsewhere?.[line.at] : undefined;
+    const elsewhere = isNew ? margin?.elsewhere?.[at] : undefined;
     const history = elsewhere === undefined
-      ? describeLastRun(count, margin?.lastMs[line.at])
+      ? describeLastRun(count, margin?.lastMs[at])
       : `ran ${countText({ count: elsewhere })} in other nodes`;
     return { ...line, count: isNew ? count : undefined, history };
   });
 }
 
 function describeLastRun(
-  count: number,
+  count: QuotedLine["count"],
   lastMs: number | undefined,
 ): string | undefined {
   if (lastMs === undefined) return undefined;
@@ -39,7 +55,7 @@ function describeLastRun(
 
 /** Returns the text of a line's count, such as "1,200×". It is empty if the line shows none. */
 export function countText({ count }: Pick<QuotedLine, "count">): string {
-  return count === undefined ? "" : `${formatThousands(count)}×`;
+  return typeof count === "number" ? `${formatThousands(count)}×` : count ?? "";
 }
 
 /** Returns the length of the longest count in some quotes, or 0 if they have none. */

@@ -88,7 +88,7 @@ export class Excerpt {
       );
       return { at, text: lines[at - 1] ?? "", fold: isFolded ? " ⋯" : "" };
     });
-    return withCounts(quoted, this.#margin);
+    return withCounts(quoted, outline, this.#margin);
   }
 
   /** Adds the lines that open the blocks around a part, such as its `case`. */

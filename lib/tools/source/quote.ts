@@ -26,8 +26,8 @@ export interface QuotedLine {
   text: string;
   /** An ellipsis if the code after the line is left out, and otherwise empty. */
   fold: string;
-  /** The number of times that the line ran, if that differs from the line above. */
-  count?: number | undefined;
+  /** The number of times that the line ran, if that differs from the line above. "?" says that it is unknown. */
+  count?: number | "?" | undefined;
   /** Further facts about the line's runs, such as "last ran at 0.25 s". */
   history?: string | undefined;
 }

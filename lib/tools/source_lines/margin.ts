@@ -115,11 +115,11 @@ function createTimeChooser(
 
   return (file, lines) => {
     const { functions } = files(file);
-    // The first line of a loop counts only its starts, so it seems to stop early.
     const children = groupBy(
       lines,
       ({ line }) => functions.outline.parent(line),
     );
+    // The first line of a loop counts only its starts, so it seems to stop early.
     const goesOnInside = ({ line, lastMs }: TimedLine) =>
       children.get(line)?.some((inner) =>
         (inner.lastMs ?? -Infinity) > lastMs + REACTION_MS

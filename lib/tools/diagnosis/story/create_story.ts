@@ -164,8 +164,8 @@ function describeProgram({ options, invocation }: EndedRun): RunProgram {
 }
 
 /**
- * Tells the reader that the story describes the repeat, if it does. The repeat's headline follows if it differs from the first run's
- * headline.
+ * Tells the reader that the story describes the repeat, if it does. The
+ * repeat's headline follows if it differs from the first run's headline.
  */
 function describeRepeat(
   first: Examination,

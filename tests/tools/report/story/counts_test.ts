@@ -6,6 +6,7 @@ import { ExcerptRenderer } from "../../../../lib/tools/report/pages/excerpt_rend
 import { sourceRows } from "../../../../lib/tools/report/story/source_rows.ts";
 import { BRIEF } from "../../../../lib/tools/report/story/style.ts";
 import { withCounts } from "../../../../lib/tools/source/counted_lines.ts";
+import { Outline } from "../../../../lib/tools/source/outline.ts";
 import { mark, outlined, sourcesOf } from "../../../support/source/sources.ts";
 
 const SOURCE = `def add(value):
@@ -63,6 +64,17 @@ Deno.test("counts: a block that only other nodes ran says so once", () => {
   ]);
 });
 
+Deno.test("counts: a statement whose block has no known count gets a question mark", () => {
+  const marginWith = (counts: Record<number, number>) =>
+    rowsOf({
+      ...marginOf({}),
+      files: [{ file: "node.py", counts, lastMs: {} }],
+    })
+      .slice(1, -1).map((row) => row.slice(0, 4).trim());
+  assertEquals(marginWith({ 2: 5, 5: 5 }), ["", "5×", "", "?", "5×", ""]);
+  assertEquals(marginWith({ 4: 0 }), ["", "", "", "0×", "?", ""]);
+});
+
 Deno.test("counts: without any, there is neither a margin nor a legend", () => {
   const ofOtherFile = { ...marginOf({}), files: [] };
   assertEquals(rowsOf(ofOtherFile), rowsOf());
@@ -92,7 +104,11 @@ Deno.test("counts: a line without one ran as often as the last that is shown, wh
       { at, text: `${" ".repeat(depth)}a()`, fold: "" }
     ));
     const counts = { ...lines.map(({ count }) => count) };
-    const shown = withCounts(quoted, { file: "", counts, lastMs: {} });
+    const shown = withCounts(quoted, new Outline(""), {
+      file: "",
+      counts,
+      lastMs: {},
+    });
     let above;
     for (const [i, own] of lines.entries()) {
       const isImplied = above !== undefined && above.count === own.count &&
