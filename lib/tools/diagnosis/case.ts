@@ -71,8 +71,7 @@ export function buildCase(result: TestResult): Case {
   const owners = findOwners(subject.table);
   const trail = needsTrail ? followTrail(run, owners) : NO_TRAIL;
   // A loop of retries and a cycle of locks already tell of their refused calls.
-  const isLoop = trail.lockCycle !== undefined ||
-    (main !== undefined && isFlood(main));
+  const isLoop = trail.lockCycle !== undefined || hadFlood({ causes });
   const refusals = hasFailed && !hasCrashOrWrongOutput && !isLoop
     ? findRefusals(run)
     : undefined;

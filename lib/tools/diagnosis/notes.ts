@@ -59,9 +59,9 @@ export function failureNotes(run: Case, options: TestOptions): Note[] {
   const told = causes.filter((cause) => !trail.lockCycle || cause !== main);
   const notes = [
     ...mistakeNotes(result),
-    ...refusalNotes(run.refusals),
     ...trailNotes(trail),
     ...putHintsLast(told).flatMap((cause) => causeNotes(cause, result)),
+    ...refusalNotes(run.refusals),
     ...nodeNotes(run),
     ...beyondMaelstromNotes(run),
     ...STACK_RULES.flatMap((rule) => rule.notes?.(run) ?? []),
