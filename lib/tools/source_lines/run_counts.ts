@@ -1,5 +1,6 @@
 /** Looks up how often and when the source lines ran in the nodes of a repeat. */
 import type { LineCount } from "../languages/shared/observer.ts";
+import { linesOf } from "../source/span.ts";
 import type { ObservedProcess, ObservedRun } from "./observed_run.ts";
 import type { Part } from "./program_text.ts";
 import type { SourceFiles } from "./source_files.ts";
@@ -38,11 +39,16 @@ export class RunCounts {
 
   /** Returns how often all nodes together ran a line. */
   totalAt(file: string, line: number): number {
-    return [...this.byProcess.values()]
-      .reduce(
-        (sum, files) => sum + (files.get(file)?.get(line)?.count ?? 0),
-        0,
-      );
+    return this.#countsOf(file, [line]).reduce(
+      (sum, { count }) => sum + count,
+      0,
+    );
+  }
+
+  /** Whether any node ran a line of some code before the first request. */
+  hasRunInSetUp(part: Part): boolean {
+    return this.#countsOf(part.file, linesOf(part))
+      .some(({ firstMs = 0 }) => firstMs < 0);
   }
 
   /** Returns the latest phase in which any node ran a function, or a branch of one. */
@@ -54,9 +60,7 @@ export class RunCounts {
 
   /** Returns the latest phase in which any node ran one of some lines. */
   phaseOfLines(file: string, lines: readonly number[]): Phase {
-    const counts = [...this.byProcess.values()].flatMap((files) =>
-      lines.flatMap((line) => files.get(file)?.get(line) ?? [])
-    );
+    const counts = this.#countsOf(file, lines);
     const ran = counts.filter(({ count }) => count > 0);
     if (ran.some(({ lastMs = -1 }) => lastMs >= 0)) return "requests";
     const lacksTimes = ran.some(({ lastMs }) => lastMs === undefined);
@@ -64,5 +68,11 @@ export class RunCounts {
       return "unknown";
     }
     return ran.length > 0 ? "set-up" : "never";
+  }
+
+  #countsOf(file: string, lines: readonly number[]): LineCount[] {
+    return [...this.byProcess.values()].flatMap((files) =>
+      lines.flatMap((line) => files.get(file)?.get(line) ?? [])
+    );
   }
 }

@@ -22,6 +22,8 @@ const STARTS_TASK = new RegExp(
 const NUMBER = /\b[1-9]/;
 /** Matches a line that waits for some time, or creates a timer to wait for. */
 const SLEEPS = /\b(sleep|tick|NewTicker|NewTimer)\(/i;
+/** Matches the first line of a loop without a condition. */
+const ENDLESS_LOOP = /^(while \(?(true|1)\b|for \(;;\)|(for|loop) \{)/i;
 /** Matches a line that opens a closure, such as `go func() {` or `spawn(async move {`. */
 const OPENS_CLOSURE = /(\bfunc(tion)?\b|=>|\||\basync\b).*[{(]$/;
 
@@ -35,11 +37,15 @@ export interface Task {
   isTimedAtStart?: boolean;
 }
 
-/** Returns the code that the program starts as tasks, and then the other functions that sleep. */
+/** Returns the code that the program starts as tasks, and then the other functions that sleep, or that loop from the set-up on. */
 export function findTasks(text: ProgramText, counts: RunCounts): Task[] {
   const started = text.linesMatching(STARTS_TASK)
     .flatMap((line) => findStarted(line, text));
-  const sleeping = text.linesMatching(SLEEPS)
+  const loopsFromStart = text.linesMatching(ENDLESS_LOOP).filter((line) => {
+    const loop = text.statementAt(line);
+    return loop !== undefined && counts.hasRunInSetUp(loop);
+  });
+  const sleeping = [...text.linesMatching(SLEEPS), ...loopsFromStart]
     .filter((line) => !started.some(({ code }) => contains(code, line)))
     .flatMap((line) => text.functionAt(line) ?? [])
     // Such a function has only created the timer of a task.

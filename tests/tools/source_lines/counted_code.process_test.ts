@@ -217,6 +217,19 @@ test("counts: of the set-up, a task needs only the lines that give it a time", a
   );
 });
 
+test("counts: an endless loop is a task if it has run since the set-up", async () => {
+  const quotesLoop = async (word: string) => {
+    const source =
+      `def retry():\n  while True:\n    pause() # @${word}\n    send() # @never`;
+    return quoted(await counted(source, gossips(1), LONG_COUNTER))?.[0] ===
+      "def retry():";
+  };
+  assertEquals([await quotesLoop("any"), await quotesLoop("add")], [
+    true,
+    false,
+  ]);
+});
+
 test("counts: a thread that only runs the handlers is no background sender", async () => {
   const source = `def serve(request):
     spawn(lambda: ( # @any

@@ -81,7 +81,7 @@ for (const [i, [runtime, kind]] of Object.entries(KINDS).entries()) {
           const stdout = await run(command);
           match(
             stdout,
-            RegExp(`\n  > +${line} \\||at ${kind.file}:${line}\\.`),
+            RegExp(`\n[ \\d,×?]+> +${line} \\||at ${kind.file}:${line}\\.`),
           );
           doesNotMatch(stdout, NOT_THE_NODE);
           const report = project.read("store/latest/index.html");

@@ -64,11 +64,12 @@ for (const [name, source] of Object.entries(NODES)) {
       const { count, firstMs = NaN, lastMs = NaN } = lineOf("echo");
       assert(lineOf("init").lastMs! < 0);
       assertEquals(count, requests.length);
-      assert(requests[0]! <= firstMs && firstMs <= replies[0]!, `${firstMs}`);
-      assert(
-        requests.at(-1)! <= lastMs && lastMs <= replies.at(-1)!,
-        `${lastMs}`,
-      );
+      // In real time, the observer's own timer uses up JavaScript's exact periods.
+      const errorMs = time.length === 0 && name.endsWith(".cjs") ? 100 : 0;
+      const isBetween = (ms: number, at: number) =>
+        requests.at(at)! - errorMs <= ms && ms <= replies.at(at)! + errorMs;
+      assert(isBetween(firstMs, 0), `${firstMs}`);
+      assert(isBetween(lastMs, -1), `${lastMs}`);
     });
   }
 }

@@ -61,7 +61,9 @@ Deno.test("a round doesn't depend on the terminal's height, and its last 24 rows
         match(output.join("\n"), /^Short search of 6b: Seed 1 fails/m);
         match(output.join("\n"), part);
         match(output.slice(-24).join("\n"), / → n\d[^]*^What failed: /m);
-        counts.push(output.filter((row) => /^[ >]+\d+ \|/.test(row)).length);
+        counts.push(
+          output.filter((row) => /^[ \d,×?>]+ \d+ \|/.test(row)).length,
+        );
       }
       heights.push(counts);
       save(join(cwd, MAIN), `${CORRECT}\nfunc f() { x := 1 }\n`);

@@ -85,7 +85,7 @@ for text in sys.stdin:
     try:
         request = json.loads(text)
     except ValueError:
-        continue
+        continue  # never
     body = request["body"]
     if body["type"] == "init":
         node_id, peers = body["node_id"], body["node_ids"]
