@@ -50,7 +50,7 @@ const NUMERIC_CONSTANT =
  * other than 0, or a channel: `self.period = 0.5` or `queue: make(chan int),`.
  */
 const SETTING =
-  /^(?:(?:const|var|let|mut) )*(?:\w+\.)*(\w+)(?:: \w+)? *(?::?=|:) .*(?:\b[1-9]|\bchan )/;
+  /^(?:(?:const|var|let|mut) )*(?:\w+\.)*(\w+)(?:: \w+)? *(?::?=|:) [^{]*(?:\b[1-9]|\bchan )/;
 /** Matches the first line of a list of Go's declarations. */
 const OPENS_DECLARATIONS = /^(const|var) \($/;
 /** A plain function has at most this many statements. */

@@ -224,7 +224,7 @@ test("counts: an endless loop is a task if it has run since the set-up", async (
     return quoted(await counted(source, gossips(1), LONG_COUNTER))?.[0] ===
       "def retry():";
   };
-  assertEquals([await quotesLoop("any"), await quotesLoop("add")], [
+  assertEquals([await quotesLoop("any"), await quotesLoop("9x100-900")], [
     true,
     false,
   ]);

@@ -97,6 +97,25 @@ func g() {
   ]);
 });
 
+Deno.test("text: a statement in a function defines a number or a channel, but no struct", () => {
+  const text = textOf({
+    "a.go": `func setUp() {
+\ts.period = 5 * time.Second
+\tqueue := make(chan int)
+\tcount := 0
+\tnode := &Node{size: 3}
+}
+func f() {
+\tg(s.period, queue, count, node)
+}`,
+  });
+  const part = text.functionAt({ file: "a.go", line: 8 })!;
+  assertEquals(spans(text.constantsOf(part, () => true)), [
+    "a.go:2-2",
+    "a.go:3-3",
+  ]);
+});
+
 Deno.test("text: a line belongs to its outermost branch, which is cut out of its function", () => {
   const text = textOf({
     "a.py": `def handle():
