@@ -81,6 +81,8 @@ function describeFailure(run: Case, summary: Summary): Symptoms | undefined {
     // With an observer, Node.js adds a column to the place of some errors.
     return { key: `crash ${withoutNumbers(crash.text).replaceAll(":0", "")}` };
   }
+  const deadlocked = result.stacks?.find(({ isDeadlocked }) => isDeadlocked);
+  if (deadlocked) return describeSilence(deadlocked.node, result);
   const sourceToShow = chooseSourceToShow(run);
   // The run ended before its checks could find or rule out a problem.
   const isCutShort = outcome === "unknown" && listProblems(result).length === 0;

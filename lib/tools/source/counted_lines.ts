@@ -8,6 +8,8 @@ import type { Quote, QuotedLine } from "./quote.ts";
 /** Matches a line that opens a block of statements, and not a literal or a list of arguments. */
 const OPENS_STATEMENTS =
   /^(\} )?(async )?(if|else|elif|for|while|loop|case|default|try|except|catch|finally|with|def|func|fn|function)\b.*[{:]$/;
+/** Matches a branch of one line, such as `else resolve(body);`. */
+const STARTS_BRANCH = /^(\} )?(else|catch|except)\b.*\w.*[^{:]$/;
 
 /**
  * Shows a count wherever it changes, and again after the block in which it
@@ -23,12 +25,16 @@ export function withCounts(
   /** The line that opens the block of the last line with a count. */
   let countedBlock: number | undefined;
   const isPlainStatement = (at: number) =>
-    outline.hasCode(at) && outline.end(at) === at &&
-    OPENS_STATEMENTS.test(outline.text(outline.parent(at)));
+    outline.hasCode(at) && outline.end(at) === at;
+  const isInOtherBranch = (at: number) => {
+    const parent = outline.parent(at);
+    return STARTS_BRANCH.test(outline.text(at)) ||
+      (parent !== countedBlock && OPENS_STATEMENTS.test(outline.text(parent)));
+  };
   return lines.map((line) => {
     const { at, text } = line;
     const isInDoubt = shown !== undefined && isPlainStatement(at) &&
-      outline.parent(at) !== countedBlock;
+      isInOtherBranch(at);
     const count = margin?.counts[at] ?? (isInDoubt ? "?" : undefined);
     if (count === undefined) return line;
     countedBlock = outline.parent(at);
@@ -64,8 +70,15 @@ export function countWidth(quotes: readonly Quote[]): number {
     .reduce((width, line) => Math.max(width, countText(line).length), 0);
 }
 
-/** Says whose counts the margin shows. */
-export function legendOf({ node, isSinceRestart }: Margin): string {
+/** Says whose counts the margin of some quotes shows. */
+export function legendOf(
+  { node, isSinceRestart }: Margin,
+  quotes: readonly Quote[],
+): string {
   const since = isSinceRestart ? " since its last restart" : "";
-  return `The counts say how often ${node} ran each line${since}. They appear where they change.`;
+  const hasUnknown = quotes.some(({ lines }) =>
+    lines.some(({ count }) => count === "?")
+  );
+  const unknown = hasUnknown ? " ? is an unknown count." : "";
+  return `The counts say how often ${node} ran each line${since}. They appear where they change.${unknown}`;
 }

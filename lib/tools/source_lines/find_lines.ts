@@ -106,11 +106,15 @@ async function chooseWayToRepeat(
   const { waitsForLock } = first.symptoms;
   const lack = await lackOfObserver(bin, source);
   if (lack) throw new NoLines(lack);
-  // Only an observer that is built into the program can follow its locks.
-  if (waitsForLock && !source) throw new NoLines({ kind: "source" });
+  const runtimes = listObservableRuntimes(bin, source);
+  // A compiled program needs a new build to follow or to count its locks.
+  const isCompiled = runtimes.every(({ compiler }) => compiler !== undefined);
+  if (waitsForLock && isCompiled && !source) {
+    throw new NoLines({ kind: "source" });
+  }
   const hasVirtualTime = isWebAssembly(bin) || !await lackOfNative();
   if (!source) return { way: hasVirtualTime ? "same-program" : "real-time" };
-  if (listObservableRuntimes(bin, source).some(needsBuild)) {
+  if (runtimes.some(needsBuild)) {
     return { way: "lines" };
   }
   // Without virtual time for the program, the new build is WebAssembly.

@@ -48,7 +48,8 @@ export function inFailedRun(
     if (unreleased?.length) return { lines: { ...NO_LINES, unreleased } };
     throw new NoLines({ kind: "no-cause" });
   }
-  if (!hasPlaces(lines) && !lines.uncaught) return { lines };
+  const countsWaits = first.symptoms.waitsForLock && margin !== undefined;
+  if (!hasPlaces(lines) && !lines.uncaught && !countsWaits) return { lines };
   const other = splitMarksByLine(run, senders);
   return { lines: { ...lines, fromOtherRun: "all" }, senders, margin, other };
 }

@@ -88,6 +88,19 @@ Deno.test("symptoms: a missing reply is a silence, unless another node loops", (
   });
 });
 
+Deno.test("symptoms: a node that its runtime found deadlocked is silent, though no request has timed out", () => {
+  const stacks = [lockedStacks("n0"), {
+    ...lockedStacks("n1"),
+    isDeadlocked: true as const,
+  }];
+  assertEquals(symptomsIn({ findings: [finding()], causes: [], stacks }), {
+    key: "silence",
+    silent: "n1",
+    isOmission: true,
+    waitsForLock: true,
+  });
+});
+
 Deno.test("symptoms: only a result that lacks something is an omission", () => {
   const kinds = [
     "missing-values",

@@ -59,6 +59,18 @@ Deno.test("repeat: after a wait for a lock, it adds only the lines that took the
   });
 });
 
+Deno.test("repeat: after a wait for a lock, counts alone are worth showing another run", () => {
+  const first = run(["n0"], { symptoms: { waitsForLock: true } });
+  const margin = { node: "n0", isSinceRestart: false, files: [] };
+  const found = inFailedRun(first, run(["n0", "n1"]), {
+    lines: NO_LINES,
+    senders,
+    margin,
+  });
+  assertEquals([found.margin, found.lines.fromOtherRun], [margin, "all"]);
+  assertEquals(carry(first, run(["n0", "n1"]), {}).other, undefined);
+});
+
 Deno.test("repeat: other messages replace the failed run's only if they have a place or an error", () => {
   const replaces = (lines: Partial<SourceLines>) =>
     carry(run(["n0"]), run(["n0", "n1"]), lines).other !== undefined;

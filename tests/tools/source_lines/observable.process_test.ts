@@ -71,11 +71,13 @@ posixTest(
 );
 
 posixTest(
-  "a wait for a lock needs the source",
+  "a compiled program's wait for a lock needs the source",
   async () => {
     const failed = {
       first: { symptoms: { waitsForLock: true }, result: { rejections: [] } },
-      options: { bin: join(folderWith(PROGRAMS), "python3") },
+      options: {
+        bin: join(folderWith({ in_go: "\x7fELF go:buildid" }), "in_go"),
+      },
     } as unknown as FailedRun;
     const { lines } = await findLines(failed, new AbortController().signal);
     assertEquals([lines.lack, lines.isRealTime], [

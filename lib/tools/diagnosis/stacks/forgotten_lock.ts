@@ -3,7 +3,7 @@
  * Only a repeat of the run can find that line. Without it, the verdict warns
  * that the waiting lines may be correct.
  */
-import { RUNTIMES } from "../../languages/runtimes.ts";
+import { runtimeOfSource, RUNTIMES } from "../../languages/runtimes.ts";
 import { findLockWaits } from "../analysis/stuck.ts";
 import { createNotes } from "../words/note.ts";
 import { findNestedLock } from "./nested_lock.ts";
@@ -36,11 +36,15 @@ export const FORGOTTEN_LOCK: StackRule = {
     const lockWaits = findLockWaits(result, silentNode);
     // Another rule handles a node in an endless loop.
     if (!lockWaits || silentNode === result.looping) return false;
-    // A repeat is worthwhile only if it can find the line that took the lock.
-    const mayFindHolder = RUNTIMES.some(({ stacks, observer }) =>
+    // A repeat is worthwhile only if it can find the line that took the lock, or
+    // count how often the lock was taken and released.
+    const findsHolder = RUNTIMES.some(({ stacks, observer }) =>
       stacks?.unit === lockWaits.unit && observer?.findsLocks
     );
-    const needsRepeat = waitsForLock && mayFindHolder;
+    const countsLocks = lockWaits.threads.flat().some(({ file = "" }) =>
+      runtimeOfSource(file)?.observer?.isPortable
+    );
+    const needsRepeat = waitsForLock && (findsHolder || countsLocks);
     return !needsRepeat;
   },
 };

@@ -66,7 +66,9 @@ export class ExcerptRenderer {
       figures.push(markup`<figure class="excerpt">${caption}${body}</figure>`);
     }
     const legend = this.#margin && width > 0
-      ? markup`<p class="soft count-legend">${legendOf(this.#margin)}</p>`
+      ? markup`<p class="soft count-legend">${
+        legendOf(this.#margin, quotes)
+      }</p>`
       : "";
     return markup`${legend}${figures}`;
   }

@@ -37,7 +37,7 @@ export function sourceRows(
   const paragraphs = quotes.toReversed()
     .map((quote) => quoteRows(quote, nameOf(quote.place), style, marginWidth));
   if (margin && marginWidth > 0) {
-    const legend = sentenceRows(`  ${legendOf(margin)}`, style);
+    const legend = sentenceRows(`  ${legendOf(margin, quotes)}`, style);
     paragraphs.at(-1)?.push(...legend.map((row) => style.paint(row, "soft")));
   }
   const quotesCode = quotes.some(({ lines }) => lines.length > 0);

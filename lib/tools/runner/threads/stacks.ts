@@ -25,6 +25,8 @@ export interface Stacks {
   parked?: Stacks["threads"] | undefined;
   /** Whether further threads are missing in the dump. */
   isPartial: boolean;
+  /** Whether the runtime has ended the node, because no thread could run. */
+  isDeadlocked?: true;
 }
 
 /** Reads a runtime's dump. Returns `undefined` if the lines have none. */
@@ -52,6 +54,7 @@ export function parseStacks(
     node,
     unit,
     waits: threadDumps.flatMap((dump) => waitOf(dump, isDeadlocked) ?? []),
+    ...isDeadlocked && { isDeadlocked },
     threads: ownFrames(threadDumps),
     running: running ? ownFrames(running) : undefined,
     parked: parked ? ownFrames(parked) : undefined,

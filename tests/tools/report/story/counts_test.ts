@@ -75,6 +75,22 @@ Deno.test("counts: a statement whose block has no known count gets a question ma
   assertEquals(marginWith({ 4: 0 }), ["", "", "", "0×", "?", ""]);
 });
 
+Deno.test("counts: a branch of one line gets a question mark, which the legend explains", () => {
+  const source = "function f() {\n  if (a) b();\n  else c();\n}";
+  const files = [{ file: "node.js", counts: { 2: 5 }, lastMs: {} }];
+  const rows = sourceRows(
+    {
+      places: [{ ...mark(2), file: "node.js" }],
+      functions: [],
+      margin: { ...marginOf({}), files },
+    },
+    sourcesOf({ "node.js": outlined("node.js", source) }),
+    BRIEF,
+  );
+  assertEquals(rows[3], "   ?   3 |   else c();");
+  assertStringIncludes(rows.slice(5).join(" "), "? is an unknown count.");
+});
+
 Deno.test("counts: without any, there is neither a margin nor a legend", () => {
   const ofOtherFile = { ...marginOf({}), files: [] };
   assertEquals(rowsOf(ofOtherFile), rowsOf());
