@@ -50,6 +50,8 @@ interface ValueEvidence extends Omit<ValueCause, "kind" | "messages"> {
 export interface SentValue extends ValueEvidence {
   kind: "value-lost" | "value-forgotten" | "value-ignored";
   messages: Readonly<NonEmpty<TracedMessage>>;
+  /** If the value arrived in a reply, the time for which the node had waited. */
+  waitedMs?: number | undefined;
 }
 
 /**
@@ -165,12 +167,14 @@ function explainAsDropped(
   const arrival = findArrivalBefore(read, carriers, table);
   if (arrival === undefined) return undefined;
   const crash = table.findCrash(read.node, arrival.arrivedMs, read.invokedAt);
+  const request = table.requestAnsweredBy(arrival);
   return {
     ...toEvidence(omission),
     kind: crash ? "value-forgotten" : "value-ignored",
     crash,
     messages: [arrival],
     atMs: crash?.fromMs ?? arrival.arrivedMs,
+    waitedMs: request && arrival.arrivedMs - request.sentMs,
   };
 }
 

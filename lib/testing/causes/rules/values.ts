@@ -23,6 +23,9 @@ import type { RuleBlame, Rules } from "./rule.ts";
  */
 const MAX_NAMED_NODES = 4;
 
+/** A node may have stopped waiting for a reply that takes this long. */
+const MIN_NOTABLE_WAIT_MS = 100;
+
 const VALUE_DEFAULTS = {
   find: explainMissingValue,
   hides: [],
@@ -60,8 +63,12 @@ export const VALUE_RULES: Rules<MissingValue> = {
     ...VALUE_DEFAULTS,
     holdsDespiteDelays: "after-recovery",
     describe(cause) {
-      const arrival = describeArrival(cause);
-      return say`${arrival} at ${at(cause.atMs)}, but its later reply lacks it`;
+      const { atMs, waitedMs = 0 } = cause;
+      const arrival = say`${describeArrival(cause)} at ${at(atMs)}`;
+      const wait = waitedMs >= MIN_NOTABLE_WAIT_MS
+        ? `, ${Math.round(waitedMs)} ms after asking`
+        : "";
+      return say`${arrival}${wait}, but its later reply lacks it`;
     },
     marks: markArrival,
     blame: blameReceiver,

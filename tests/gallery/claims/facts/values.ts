@@ -148,13 +148,14 @@ export const VALUES = {
       "The node first got the value from that sender at that time, and later replied without it.",
     checks: [
       says(
-        "{node} got {value} from {src} at {time} s, but its later reply lacks it",
-        (run, { node, value, src, time }) => {
+        "{node} got {value} from {src} at {time} s[, {ms} ms after asking], but its later reply lacks it",
+        (run, { node, value, src, time, ms: waitedMs }) => {
           const ms = firstArrival(run, node, value);
           const reply = replyWithout(run, node, value);
           return reply && reply.t >= ms && isRounded(time, ms / 1000) &&
             carriersTo(run, node, value).some((one) =>
-              one.src === src && arrival(one) === ms
+              one.src === src && arrival(one) === ms &&
+              (!waitedMs || isRounded(waitedMs, ms - (one.request?.t ?? NaN)))
             );
         },
       ),

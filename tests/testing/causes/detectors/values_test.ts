@@ -51,6 +51,26 @@ Deno.test("a lost value blames its sender, and marks its route there", () => {
   );
 });
 
+Deno.test("an ignored value that came in a slow reply says how long the node had waited", () => {
+  const wordsAfter = (travelMs: number) =>
+    report((run) => {
+      const pull = (node: string) =>
+        run.reply(run.ask(node, "n0"), { values: [70] }, { travelMs });
+      pull("n1");
+      // Another node's read shows that such replies carry values.
+      pull("n2");
+      run.at(1000).operation({ f: "read", node: "n2", result: [70] });
+    }).words;
+  assertEquals(
+    wordsAfter(100),
+    "n1 got 70 from n0 at 101 ms, 100 ms after asking, but its later reply lacks it",
+  );
+  assertEquals(
+    wordsAfter(99),
+    "n1 got 70 from n0 at 100 ms, but its later reply lacks it",
+  );
+});
+
 Deno.test("an ignored or forgotten value blames its receiver", () => {
   assertEquals(report((run) => run.reply(pass(run, "n0", "n1"))), {
     words: "n1 got 70 from n0 at 1 ms, but its later reply lacks it",
