@@ -217,6 +217,29 @@ test("counts: of the set-up, a task needs only the lines that give it a time", a
   );
 });
 
+test("counts: a task that never ran is quoted with its start, unless the node has no peer", async () => {
+  const source = `def main():
+    if is_leader(): # @setup
+        Thread(target=gossip).start() # @never
+def gossip():
+    sleep(1) # @never
+    send(peer, value) # @never
+def on_read(request):
+    send(request, value) # read_ok:1 @read`;
+  const codeWith = async (nodes: number) => {
+    const args = LONG_COUNTER.replace(
+      "--node-count 2",
+      `--node-count ${nodes}`,
+    );
+    return quoted(await counted(source, gossips(0, -1000), args));
+  };
+  assertEquals((await codeWith(2))?.slice(0, 2), [
+    "def gossip():",
+    "Thread(target=gossip).start()",
+  ]);
+  assertEquals(await codeWith(1), ["def on_read(request):"]);
+});
+
 test("counts: an endless loop is a task if it has run since the set-up", async () => {
   const quotesLoop = async (word: string) => {
     const source =
