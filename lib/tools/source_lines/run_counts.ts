@@ -45,9 +45,14 @@ export class RunCounts {
     );
   }
 
-  /** Whether any node ran a line of some code before the first request. */
-  hasRunInSetUp(part: Part): boolean {
-    return this.#countsOf(part.file, linesOf(part))
+  /**
+   * Whether any node entered a loop before the first request. Without times, a
+   * loop counts if a node entered it only once, and so not for each request.
+   */
+  hasStartedInSetUp(loop: Part): boolean {
+    const hasStartedOnce = this.#countsOf(loop.file, [loop.from])
+      .some(({ count, firstMs }) => count === 1 && firstMs === undefined);
+    return hasStartedOnce || this.#countsOf(loop.file, linesOf(loop))
       .some(({ firstMs = 0 }) => firstMs < 0);
   }
 

@@ -43,7 +43,7 @@ export function findTasks(text: ProgramText, counts: RunCounts): Task[] {
     .flatMap((line) => findStarted(line, text));
   const loopsFromStart = text.linesMatching(ENDLESS_LOOP).filter((line) => {
     const loop = text.statementAt(line);
-    return loop !== undefined && counts.hasRunInSetUp(loop);
+    return loop !== undefined && counts.hasStartedInSetUp(loop);
   });
   const sleeping = [...text.linesMatching(SLEEPS), ...loopsFromStart]
     .filter((line) => !started.some(({ code }) => contains(code, line)))

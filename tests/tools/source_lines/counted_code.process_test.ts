@@ -253,6 +253,24 @@ test("counts: an endless loop is a task if it has run since the set-up", async (
   ]);
 });
 
+test("counts: without times, an endless loop is a task if it has started only once", async () => {
+  const quotesLoop = async (word: string) => {
+    const source =
+      `def retry():\n  while True: # @${word}\n    pause() # @9x100-900\n    send() # @never`;
+    const run = await counted(source, gossips(1), LONG_COUNTER);
+    for (const { report } of run.processes) {
+      for (const line of report!.counts![0]!.lines) {
+        line.firstMs = line.lastMs = undefined;
+      }
+    }
+    return quoted(run)?.[0] === "def retry():";
+  };
+  assertEquals([await quotesLoop("setup"), await quotesLoop("9x100-900")], [
+    true,
+    false,
+  ]);
+});
+
 test("counts: a thread that only runs the handlers is no background sender", async () => {
   const source = `def serve(request):
     spawn(lambda: ( # @any
