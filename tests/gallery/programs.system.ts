@@ -11,10 +11,14 @@ import { assertBugNamed, assertExpected } from "./transcript.ts";
 /** The figures of `gyre leaks`, which depend on the sizes of a runtime's objects. */
 const AMOUNTS = /[\d,]+(?= (bytes|entries|requests)\b)/g;
 
+/** The time of a row in a timeline. A row has none if it falls in the same ms as the row above. */
+const TIME_OF_ROW =
+  /^ {2}([ >?]) +(\d+\.\d+ s)? +(?=\S+ → |until |n\d+ (crashes|ends|has an uncaught))/gm;
+
 /** Removes the parts that depend on the version of a runtime. */
 function portable(transcript: string): string {
   return transcript
-    .replace(/^ {2}([ >?]) +(\d+\.\d+ s)? +(?=\S+ → |until )/gm, "  $1 ")
+    .replace(TIME_OF_ROW, "  $1 ")
     .replace(/ +\d+(\.\d+)? s\b/g, " $N s")
     .replace(/--(from|to) [\d.]+/g, "--$1 $N")
     .replace(/^\$ gyre leaks [^]*/m, (text) => text.replace(AMOUNTS, "$N"));
