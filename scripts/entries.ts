@@ -12,7 +12,7 @@ export const ENTRIES: readonly string[] = [
   "tools/report/terminal/safe_console",
   "tools/runner/fail_fast/worker",
   "tools/search/programs/worker",
-  "tools/search/nodes/translate",
+  "tools/modules/translate",
   "tools/search/nodes/worker",
   "tools/process/wasi/worker",
   ...Object.values(EXPORTS),

@@ -22,7 +22,7 @@ export const BUNDLED: Readonly<Record<string, Record<string, string>>> = {
     "highlight.js": "BSD-3-Clause",
     marked: "MIT",
   },
-  "lib/tools/search/nodes/strip_types": { sucrase: "MIT" },
+  "lib/tools/modules/strip_types": { sucrase: "MIT" },
 };
 
 /** The time limits of all downloads together. */

@@ -8,7 +8,7 @@ import {
   type ReplySchemas,
   type Schema,
 } from "../../lib/testing/maelstrom/reply_schema.ts";
-import type { TestWorkload } from "../../lib/testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../lib/testing/maelstrom/workload.ts";
 import { createWorkload } from "../../lib/testing/maelstrom/workloads.ts";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import { testCommand } from "../support/test_command.ts";
@@ -51,7 +51,7 @@ export function requestsPage(): string {
 }
 
 /** Creates a workload as `gyre test -w NAME` does. */
-export function createDefaultWorkload(name: string): TestWorkload {
+export function createDefaultWorkload(name: string): Workload {
   const { options } = testCommand(["-w", name]);
   return createWorkload(name, { ...options, seed: 1 });
 }

@@ -20,6 +20,7 @@ import {
   type Workload,
 } from "../../lib/testing/sim/mod.ts";
 import type { AnyNode } from "../../lib/mod.ts";
+import type { BuiltInMembers } from "../../lib/testing/maelstrom/built_in.ts";
 import { TestNode } from "../../lib/testing/unit/mod.ts";
 import { printedWarnings } from "../support/printed_warnings.ts";
 import {
@@ -45,7 +46,13 @@ function storingNode(node: AnyNode): void {
 
 type WorkloadMethod = Exclude<
   keyof Workload,
-  "replies" | "keepsClients" | "repeatsFinal" | "dataKind"
+  | keyof BuiltInMembers
+  | "replies"
+  | "keepsClients"
+  | "needsAllNodes"
+  | "repeatsFinal"
+  | "dataKind"
+  | "leakLoad"
 >;
 
 /** The further options with which a simulation calls each method. */

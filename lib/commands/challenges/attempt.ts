@@ -1,4 +1,5 @@
 /** Runs a task once, and turns an error into a result. */
+import { WorkloadError } from "../../tools/modules/workload_error.ts";
 import { isDiskFull } from "../../tools/report/store/store.ts";
 import {
   type ErrorResult,
@@ -19,6 +20,7 @@ import { withdrawIfUnloadable } from "./substitute.ts";
  * Runs a task, and turns an unexpected error into its result.
  *
  * @throws {UsageError} An argument turned out to be wrong during the run.
+ * @throws {WorkloadError} The user's workload has a mistake.
  */
 export async function attempt<Options>(
   { run }: Pick<ChallengeCommand<Flags, Options>, "run">,
@@ -28,7 +30,9 @@ export async function attempt<Options>(
   try {
     return await withdrawIfUnloadable(await run(task.options, context), task);
   } catch (error) {
-    if (error instanceof UsageError) throw error;
+    if (error instanceof UsageError || error instanceof WorkloadError) {
+      throw error;
+    }
     return resultOfError(task, error);
   }
 }

@@ -1,5 +1,6 @@
 /** Runs `gyre test`, `gyre sim` or `gyre leaks` for the challenges of a command line. */
 import type { Grade } from "../../tools/diagnosis/analysis/ending.ts";
+import { WorkloadError } from "../../tools/modules/workload_error.ts";
 import { type Flags, runCommand } from "../../util/command_line.ts";
 import { unlessInterrupted } from "../program/build.ts";
 import { describeIgnored } from "../saved/location.ts";
@@ -15,7 +16,7 @@ import {
 } from "./command.ts";
 import { commonValues } from "./common_values.ts";
 import { withExercise } from "./exercise.ts";
-import { printRefusal } from "./json_without_run.ts";
+import { printRefusal, printWorkloadError } from "./json_without_run.ts";
 import { withNodeAsBin } from "./node_flag.ts";
 import { runOne } from "./run_one.ts";
 import { readSelection, type Selection } from "./selection.ts";
@@ -39,6 +40,10 @@ export function eachChallenge<T extends Flags, Options>(
       selection = readSelection(command, typed);
       return exitCodes[await runSelection(command, selection, typed)];
     } catch (error) {
+      if (error instanceof WorkloadError) {
+        printWorkloadError(error, line.name, commonValues(given));
+        return exitCodes.unknown;
+      }
       if (commonValues(given).json) printRefusal(error, selection?.table?.ids);
       throw error;
     }

@@ -3,13 +3,15 @@ import {
   ProgramError,
   type UnstartedReason,
 } from "../../tools/languages/shared/program_errors.ts";
+import type { WorkloadError } from "../../tools/modules/workload_error.ts";
 import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
 import { resultText } from "../../tools/report/terminal/result_text.ts";
 import { UsageError } from "../../util/usage.ts";
+import type { CommonValues } from "./common_values.ts";
 
 /** The fields of that line. */
 interface JsonWithoutRun {
-  verdict: UnstartedReason | "refused" | "unknown";
+  verdict: UnstartedReason | "refused" | "workload-error" | "unknown";
   passed: boolean;
   candidates?: readonly string[] | undefined;
   reservations: readonly unknown[];
@@ -51,4 +53,25 @@ export function printRefusal(
   for (const line of lines.length > 0 ? lines : [json]) {
     console.log(JSON.stringify(line));
   }
+}
+
+/** Reports a mistake in the user's workload on stderr, and also as a line of JSON if they want that. */
+export function printWorkloadError(
+  { message, seed }: WorkloadError,
+  command: string,
+  { workload, json: isJson }: CommonValues,
+): void {
+  const text = [
+    `No verdict, because of an error in the workload ${workload}:`,
+    ...message.split("\n"),
+    ...seed === undefined ? [] : [`Repeat: add --seed ${seed}`],
+  ];
+  console.error(`${command}: ${text.join("\n")}`);
+  const json: JsonWithoutRun = {
+    verdict: "workload-error",
+    passed: false,
+    reservations: [],
+    text,
+  };
+  if (isJson) console.log(JSON.stringify(json));
 }

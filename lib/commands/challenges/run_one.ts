@@ -8,8 +8,10 @@ import {
 import type { Arguments, Flags } from "../../util/command_line.ts";
 import { withProgramFor } from "../picking/programs.ts";
 import { describeProgram } from "../picking/words.ts";
-import { recordResult, takeNewNotes } from "../shared/round/round.ts";
+import { record, recordResult, takeNewNotes } from "../shared/round/round.ts";
 import { save, savedFlags } from "../saved/requests.ts";
+import { loadExercise } from "../test_options/exercise_file.ts";
+import { isWorkloadFile } from "../test_options/flags.ts";
 import { singleRequest } from "./arguments.ts";
 import type {
   ChallengeCommand,
@@ -108,7 +110,12 @@ async function prepare<T extends Flags, Options>(
 ): Promise<Task<Options>> {
   const { line, passesNumbersOn } = command;
   const { warn } = workshop;
-  const { bin = "", save: isSaving } = commonValues(parsed);
+  const { bin = "", workload = "", save: isSaving } = commonValues(parsed);
+  if (isWorkloadFile(workload)) {
+    // Do this first, so that a watch notices the fix of a file that can't be loaded.
+    record(command.round, { kind: "program", path: workload });
+    await loadExercise(workload);
+  }
   const typed = singleRequest(parsed, args, passesNumbersOn);
   const id = typed.challenge;
   const savedEntry = id === undefined ? undefined : saved.entries.get(id);

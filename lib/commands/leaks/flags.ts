@@ -10,7 +10,11 @@ import {
   numberIn,
 } from "../../util/command_line.ts";
 import { COMMANDS } from "../commands.ts";
-import { CHALLENGE_USAGE, TEST } from "../test_options/flags.ts";
+import {
+  CHALLENGE_USAGE,
+  describeWorkloadFlag,
+  TEST,
+} from "../test_options/flags.ts";
 import { NO_WORDS, readTestCommand } from "../test_options/options.ts";
 
 /** The defaults of `--max-seconds`, in virtual time and in real time. */
@@ -37,7 +41,7 @@ const { default: _, ...workloadFlag } = TEST.flags.workload;
 const FLAGS = {
   workload: {
     ...workloadFlag,
-    help: `the workload, instead of a challenge: ${CHECKABLE.join(", ")}`,
+    help: describeWorkloadFlag(CHECKABLE),
   },
   bin,
   env: TEST.flags.env,

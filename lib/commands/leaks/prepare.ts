@@ -1,4 +1,5 @@
 /** Checks a request of `gyre leaks`, and builds its program with a probe. */
+import { createWorkload } from "../../testing/maelstrom/workloads.ts";
 import type { ChosenChallenge } from "../../tools/diagnosis/analysis/summary.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
 import {
@@ -16,7 +17,7 @@ import {
   readTestCommand,
   type TestCommand,
 } from "../test_options/options.ts";
-import { CHECKABLE, type LEAKS, MAX_SECONDS } from "./flags.ts";
+import { type LEAKS, MAX_SECONDS } from "./flags.ts";
 
 /**
  * The time between progress lines of a real-time run, when stderr is not a
@@ -69,7 +70,9 @@ export async function prepareExperiment(
     options: {
       test: { ...options, bin, pace, seed: options.seed ?? randomSeed() },
       source: source?.typed,
-      hasFixedNodeCount: parsed.given.includes("node-count"),
+      // A user's workload may assume the exercise's nodes.
+      hasFixedNodeCount: parsed.given.includes("node-count") ||
+        options.workloadFile !== undefined,
       maxMs: seconds * 1000,
       tableLimit: parsed.values["table-limit"],
       strict: parsed.values.strict,
@@ -112,9 +115,12 @@ function checkWorkload({ hasDefaultWorkload, options }: TestCommand): void {
       "name a challenge or a workload: gyre leaks 3c --bin …, or gyre leaks -w broadcast --bin …",
     );
   }
-  if (!CHECKABLE.includes(options.workload)) {
-    throw new UsageError(
-      `every request of ${options.workload} may give a node something to remember, so growth would prove no leak: choose another workload`,
-    );
-  }
+  const { workload, workloadFile } = options;
+  if (createWorkload(workload, { ...options, seed: 0 }).leakLoad) return;
+  const advice = workloadFile
+    ? "list the requests that don't in its member 'leakLoad'"
+    : "choose another workload";
+  throw new UsageError(
+    `every request of ${workload} may give a node something to remember, so growth would prove no leak: ${advice}`,
+  );
 }

@@ -4,7 +4,7 @@ import { type Flag, UsageError } from "../../util/command_line.ts";
 import { isObject } from "../../util/is_object.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { didYouMean } from "../../util/suggest.ts";
-import { TEST } from "../test_options/flags.ts";
+import { SAVED_FLAGS, TEST } from "../test_options/flags.ts";
 import { parseConcurrency } from "../test_options/cluster.ts";
 
 /** The way to test one challenge. Only `bin` is required in the file. */
@@ -21,19 +21,6 @@ type KeyPath = readonly string[];
 
 const ENTRY_KEYS: readonly string[] = ["bin", "options", "env", "args"];
 const FLAGS: Readonly<Record<string, Flag>> = TEST.flags;
-
-/**
- * The flags that an entry may have. They say what is tested. The "neutral" flags, such
- * as `--seed` and `--virtual-time`, concern only one run or one machine. The exception
- * is `--strict`, which decides what passes.
- */
-export const SAVED_FLAGS: readonly string[] = Object.entries(FLAGS)
-  .filter(([name, { traits = [] }]) =>
-    name === "strict" || !traits.includes("neutral")
-  )
-  .map(([name]) => name)
-  // The challenge decides the workload, and the other two may name files.
-  .filter((name) => !["workload", "node", "nodes-file"].includes(name));
 
 /** An error quotes this many characters of a wrong value. */
 const MAX_QUOTED = 60;

@@ -13,8 +13,8 @@ import type { Request } from "../challenges/command.ts";
 import { commonValues } from "../challenges/common_values.ts";
 import { exactProgram } from "../picking/main_program.ts";
 import type { Row } from "../table/row.ts";
-import { TEST } from "../test_options/flags.ts";
-import { type Entry, SAVED_FLAGS } from "./entry.ts";
+import { SAVED_FLAGS, TEST } from "../test_options/flags.ts";
+import type { Entry } from "./entry.ts";
 import { type SavedFile, writeSaved } from "./file.ts";
 
 /** The saved options that `gyre sim` and `gyre leaks` use. A program may depend on them. */

@@ -7,6 +7,7 @@ import { flagsWithTrait, UsageError } from "../../util/command_line.ts";
 import { isChallengeWord } from "../challenges/arguments.ts";
 import { endOfOptions } from "../challenges/raw_arguments.ts";
 import { locateSaved } from "../saved/location.ts";
+import { isWorkloadFile } from "../test_options/flags.ts";
 import {
   DEFAULT_SECONDS,
   DEFAULT_SEEDS,
@@ -26,6 +27,7 @@ const MAX_FOLDERS = 100;
 export function needsBin({ given, positionals, values }: Parsed): boolean {
   if (given.includes("node")) return false;
   if (positionals.some(isChallengeWord)) return true;
+  if (isWorkloadFile(values.workload)) return true;
   const namesOwnNodes = given.includes("replay") ||
     NODE_VARIANTS.includes(values.workload ?? "");
   if (namesOwnNodes) return false;

@@ -101,7 +101,7 @@ const OWN_FLAGS = {
   },
   workload: {
     short: "w",
-    value: "NAME",
+    value: TEST.flags.workload.value,
     help:
       `${TEST.flags.workload.help}. Without --bin, these names select Gyre's nodes that use Raft, or that keep their data in the lin-kv service: ${
         NODE_VARIANTS.join(", ")

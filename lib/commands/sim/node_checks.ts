@@ -6,12 +6,14 @@ import { appendFileSync, statSync } from "node:fs";
 import { planReplay } from "../../tools/search/nodes/plan.ts";
 import { flagsWithTrait, UsageError } from "../../util/command_line.ts";
 import { errorMessage } from "../../util/describe_error.ts";
+import { isWorkloadFile } from "../test_options/flags.ts";
 import { refuse } from "./arguments.ts";
 import { type Parsed, SIM } from "./flags.ts";
 
 /** The facts about a search that decide which flags it allows. */
 interface SearchScope {
-  challengeId: string | undefined;
+  /** Whether the search has a challenge, or the exercise of a workload's file. */
+  hasExercise: boolean;
   /** Whether the search has only one seed. */
   isSingle: boolean;
   nodeCount: number | undefined;
@@ -20,16 +22,17 @@ interface SearchScope {
 /** Throws if a flag doesn't suit the search, or another flag. */
 export function checkCombination(
   parsed: Parsed,
-  { challengeId, isSingle, nodeCount }: SearchScope,
+  { hasExercise, isSingle, nodeCount }: SearchScope,
 ): void {
   const { values, given, labels } = parsed;
   const { from, to, needs, replay, diagram } = values;
   refuse(parsed, "only-test", "is only for gyre test");
   refuse(parsed, "needs-bin", "needs --bin");
-  if (challengeId === undefined) {
-    refuse(parsed, "needs-challenge", "needs a challenge or --bin");
+  if (hasExercise) {
+    const other = isWorkloadFile(values.workload) ? "-w FILE" : "a challenge";
+    refuse(parsed, "not-with-challenge", `can't be used with ${other}`);
   } else {
-    refuse(parsed, "not-with-challenge", "can't be used with a challenge");
+    refuse(parsed, "needs-challenge", "needs a challenge or --bin");
   }
   const [conflictingFlag] = flagsWithTrait(SIM.flags, "in-link", given);
   if (replay !== undefined && conflictingFlag !== undefined) {

@@ -5,6 +5,7 @@ import type { NodeSettings } from "../../tools/search/nodes/engine.ts";
 import type { SearchPlan } from "../../tools/search/plan.ts";
 import { oneOf, parseFlags, UsageError } from "../../util/command_line.ts";
 import { CHALLENGE } from "../challenges/arguments.ts";
+import { isWorkloadFile } from "../test_options/flags.ts";
 import { NO_WORDS } from "../test_options/options.ts";
 import { readSeedRange } from "./arguments.ts";
 import {
@@ -43,12 +44,14 @@ export async function readNodeSearch(
   const { parsed } = request;
   const challengeId = readChallengeId(request);
   const nodeCount = readNodeCount(parsed);
-  const seedRange = chooseSeeds(parsed, challengeId);
+  const hasExercise = challengeId !== undefined ||
+    isWorkloadFile(parsed.values.workload);
+  const seedRange = chooseSeeds(parsed, { hasExercise });
   const isSingle = seedRange.seeds === 1;
-  checkCombination(parsed, { challengeId, isSingle, nodeCount });
+  checkCombination(parsed, { hasExercise, isSingle, nodeCount });
   await checkFilesAndLink(parsed);
 
-  const scenario = readScenario(parsed, challengeId);
+  const scenario = readScenario(parsed, challengeId, { hasExercise });
   const choices = createChoices(parsed, scenario, nodeCount);
   return {
     plan: { ...seedRange, ...createPlan(parsed, scenario) },
@@ -65,19 +68,20 @@ export async function readNodeSearch(
 interface Scenario
   extends Pick<NodeSettings["choices"], "node" | "workload" | "faults"> {
   challenge: SearchPlan["challenge"];
+  /** Whether the runs mirror a challenge, or the exercise of a workload's file. */
+  hasExercise: boolean;
   test: NodeSettings["test"];
+  strict: boolean;
 }
 
 function readScenario(
   parsed: Parsed,
   challengeId: string | undefined,
+  { hasExercise }: Pick<Scenario, "hasExercise">,
 ): Scenario {
   const { replay, node } = parsed.values;
-  const workload = readWorkload(parsed);
-  // Without a challenge, `gyre test` may not know the flags' values, so it gets no flags.
-  const testFlags = challengeId === undefined
-    ? { ...parsed, given: [] }
-    : parsed;
+  // Without an exercise, `gyre test` may not know the flags' values, so it gets no flags.
+  const testFlags = hasExercise ? parsed : { ...parsed, given: [] };
   const words = { ...NO_WORDS, challenge: challengeId };
   const command = readTestFlags(testFlags, words, { bin: "", args: [] });
   const faults = addedFaults(parsed, SIMULATOR_FAULTS, FAULT_KINDS);
@@ -85,27 +89,29 @@ function readScenario(
   return {
     // A link brings its own nodes.
     node: replay === undefined ? node : undefined,
-    workload: challenge ? command.options.workload : workload,
+    workload: hasExercise ? command.options.workload : readWorkload(parsed),
     faults,
     challenge,
+    hasExercise,
     test: command.options,
+    strict: command.strict,
   };
 }
 
 /** Returns the plan of a search, apart from its seeds. */
 function createPlan(
   parsed: Parsed,
-  { node, faults, challenge }: Scenario,
+  { node, faults, challenge, hasExercise, strict }: Scenario,
 ): Omit<SearchPlan, keyof SeedRange> {
   const { values } = parsed;
   return {
-    playsAll: !challenge,
-    demands: { strict: values.strict, mustSucceed: values["must-succeed"] },
+    playsAll: !hasExercise,
+    demands: { strict, mustSucceed: values["must-succeed"] },
     cut: readCut(parsed),
     shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
     challenge,
-    drawsAllFaults: node !== undefined && !faults && !challenge,
-    noVerdictGrade: challenge ? "unknown" : "failed",
+    drawsAllFaults: node !== undefined && !faults && !hasExercise,
+    noVerdictGrade: hasExercise ? "unknown" : "failed",
     json: values.json,
     isVerbose: values.verbose,
   };
@@ -114,15 +120,15 @@ function createPlan(
 /** Returns the settings that all runs of a search share. */
 function createChoices(
   { values, given }: Parsed,
-  { node, workload, faults, challenge, test }: Scenario,
+  { node, workload, faults, hasExercise, test }: Scenario,
   nodeCount: number | undefined,
 ): NodeSettings["choices"] {
   const clientsPerNode = given.includes("concurrency")
-    ? challenge?.clientsPerNode
+    ? Math.ceil(test.concurrency / test.nodeIds.length)
     : undefined;
   return {
     workload,
-    challenge: challenge ? { test, clientsPerNode } : undefined,
+    challenge: hasExercise ? { test, clientsPerNode } : undefined,
     node,
     nodes: nodeCount,
     needs: values.needs,
@@ -189,14 +195,14 @@ function readOutputs(
   };
 }
 
-/** Chooses the seeds. Without a challenge, the first seed is random, so that each search tries new runs. */
+/** Chooses the seeds. Without an exercise, the first seed is random, so that each search tries new runs. */
 function chooseSeeds(
   parsed: Parsed,
-  challengeId: string | undefined,
+  { hasExercise }: Pick<Scenario, "hasExercise">,
 ): SeedRange {
   const { seed, seeds, minutes, replay } = parsed.values;
   const asked = readSeedRange(parsed);
-  if (challengeId !== undefined || seed !== undefined) return asked;
+  if (hasExercise || seed !== undefined) return asked;
   const [firstSeed = 0] = crypto.getRandomValues(new Uint32Array(1));
   const hasLimit = seeds !== undefined || minutes !== undefined;
   if (hasLimit) return { ...asked, firstSeed };

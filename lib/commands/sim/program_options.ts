@@ -1,5 +1,5 @@
 /** Reads the flags of `gyre sim --bin`. */
-import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
+import { findWorkload } from "../../testing/maelstrom/workloads.ts";
 import type { Source } from "../../tools/languages/runtime.ts";
 import type { Lack } from "../../tools/process/native/open.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
@@ -92,7 +92,7 @@ export function readProgramSearch(
   const plan: SearchPlan = {
     ...seedRange,
     playsAll: false,
-    demands: { strict: values.strict, mustSucceed: values["must-succeed"] },
+    demands: { strict: command.strict, mustSucceed: values["must-succeed"] },
     cut: isCut
       ? readCut(parsed, listPossibleRuns(space, seedRange.firstSeed))
       : undefined,
@@ -219,7 +219,7 @@ function createSpace(
   test: RunSpace["test"],
   addedKinds: readonly string[],
 ): RunSpace {
-  const refusedFlags = WORKLOADS[test.workload]?.refused ?? [];
+  const refusedFlags = findWorkload(test.workload)?.refused ?? [];
   // `--nemesis` is the flag for faults in `gyre test`.
   if (addedKinds.length > 0 && refusedFlags.includes("nemesis")) {
     throw new UsageError(

@@ -2,6 +2,7 @@
 import type { TestOptions } from "../../tools/runner/options.ts";
 import type { SearchedChallenge } from "../../tools/search/beyond_challenge.ts";
 import { flagsWithTrait, givenValues, oneOf } from "../../util/command_line.ts";
+import { findExercise } from "../test_options/exercise_file.ts";
 import { TEST, type TestValues } from "../test_options/flags.ts";
 import {
   readTestCommand,
@@ -9,6 +10,12 @@ import {
   type TestWords,
 } from "../test_options/options.ts";
 import { listOrNone, type Parsed } from "./flags.ts";
+
+/**
+ * A user's check may take this share of `--stall-seconds`. After the whole time, the
+ * search would blame a node.
+ */
+const CHECK_SHARE = 2 / 3;
 
 /**
  * Returns the test that the runs are short variants of.
@@ -28,7 +35,12 @@ export function readTestFlags(
     ...readWorkload(workload, label),
     ...readNodes(nodes),
   };
-  return readTestCommand(flags, words, program);
+  const command = readTestCommand(flags, words, program);
+  const { workloadFile: file } = command.options;
+  if (!file) return command;
+  const stallMs = parsed.values["stall-seconds"] * 1000;
+  const workloadFile = { ...file, checkLimitMs: CHECK_SHARE * stallMs };
+  return { ...command, options: { ...command.options, workloadFile } };
 }
 
 /** Parses `--workload`. The flag has no parser of its own, because Gyre's own nodes have further workloads. */
@@ -48,15 +60,16 @@ function readNodes(text: string | undefined): Partial<TestValues> {
 }
 
 /**
- * Returns the kinds in `--faults`, which must be among the `known` ones.
+ * Returns the kinds in `--faults` or in the exercise's settings, which must be among the `known` ones.
  *
  * @param all The kinds that "all" stands for.
  */
 export function addedFaults<Kind extends string>(
-  { values: { faults } }: Parsed,
+  { values }: Parsed,
   known: readonly Kind[],
   all: readonly Kind[],
 ): readonly Kind[] | undefined {
+  const faults = values.faults ?? findExercise(values.workload)?.faults;
   if (faults === undefined) return undefined;
   if (faults === "all") return all;
   const parseKinds = listOrNone(oneOf(known));

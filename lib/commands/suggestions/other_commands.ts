@@ -3,7 +3,7 @@
  * arguments of the others. They always name the workload and the program, because the
  * defaults of the three commands differ: `gyre sim -w echo` tests Gyre's own node.
  */
-import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
+import { findWorkload } from "../../testing/maelstrom/workloads.ts";
 import type { OtherCommands } from "../../tools/report/invocation.ts";
 import type { TestOptions } from "../../tools/runner/options.ts";
 import {
@@ -47,7 +47,7 @@ export function commandsAfterSearch<T extends Flags>(
   request: Request<T>,
   test: Test,
 ): OtherCommands {
-  const workload = WORKLOADS[test.workload]?.create({ ...test, seed: 0 });
+  const workload = findWorkload(test.workload)?.create({ ...test, seed: 0 });
   if (workload?.leakLoad === undefined) return {};
   const flags = clusterFlags(request, test);
   const date = copyFlags(request, (name) => name === "date");
@@ -70,7 +70,9 @@ function toArguments<T extends Flags>(
 ): string[] {
   const { bin, args, env } = test.named ?? test;
   return [
-    ...challenge ? [challenge] : ["-w", test.workload],
+    ...challenge
+      ? [challenge]
+      : ["-w", test.workloadFile?.path ?? test.workload],
     ...["--bin", bin, ...envFlags(env)],
     ...flags,
     ...programArguments(args),

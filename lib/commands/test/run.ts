@@ -5,11 +5,16 @@ import {
   findApplicableLimits,
   type Grading,
 } from "../../tools/diagnosis/analysis/summarize.ts";
+import { WorkloadError } from "../../tools/modules/workload_error.ts";
 import type { Machine } from "../../tools/process/machine.ts";
 import type { Invocation } from "../../tools/report/invocation.ts";
 import { hideVariables } from "../../tools/report/secrets/command_variables.ts";
 import { findComparableRun } from "../../tools/report/store/results.ts";
-import { isDiskFull, type Store } from "../../tools/report/store/store.ts";
+import {
+  isDiskFull,
+  removeStored,
+  type Store,
+} from "../../tools/report/store/store.ts";
 import { countFrom, TimedLogs } from "../../tools/report/store/timed_logs.ts";
 import { NOT_RUN } from "../../tools/report/terminal/command_result.ts";
 import { progressText } from "../../tools/report/terminal/progress.ts";
@@ -80,7 +85,12 @@ export async function runTest(
   const store = computer.createStore(options.workload, ".", invocation.env);
   record(round, { kind: "began", path: store.directory });
   const logs = new TimedLogs();
-  const result = await play(options, machine, store.directory, logs, context);
+  const result = await play(options, machine, store.directory, logs, context)
+    .catch((error) => {
+      if (!(error instanceof WorkloadError)) throw error;
+      removeStored(store.directory); // without results, the run would look damaged
+      throw Object.assign(error, { seed: options.seed });
+    });
   // A watch removes a cancelled run anyway.
   if (round && context.signal.aborted) return NOT_RUN;
   if (graded.triesVirtualTime && result.needsRealTime) {

@@ -1,11 +1,12 @@
 /** Combines the flags of `gyre test` with the defaults of a challenge or workload. */
 import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
-import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
+import { findWorkload } from "../../testing/maelstrom/workloads.ts";
 import {
   flagsWithTrait,
   parseWithoutHelp,
   UsageError,
 } from "../../util/command_line.ts";
+import { findExercise } from "./exercise_file.ts";
 import { TEST, type TestValues } from "./flags.ts";
 
 /**
@@ -17,7 +18,7 @@ export function defaultsOf(
   id: string | undefined,
 ): TestValues {
   const args = id === undefined
-    ? WORKLOADS[workload]?.defaults
+    ? (findExercise(workload) ?? findWorkload(workload))?.defaults
     : CHALLENGES.get(id)?.options.split(" ");
   return parseWithoutHelp(TEST, args ?? []).values;
 }
@@ -33,7 +34,7 @@ export function withDefaults(
   // A default number of nodes would override the ids that the user has given.
   const nodeCount = namesNodes ? undefined : defaults["node-count"];
   const values: TestValues = { ...defaults, "node-count": nodeCount, ...flags };
-  const refused = WORKLOADS[values.workload]?.refused ?? [];
+  const refused = findWorkload(values.workload)?.refused ?? [];
   const wrong = given.find((name) => refused.includes(name));
   if (wrong === undefined) return values;
   throw new UsageError(

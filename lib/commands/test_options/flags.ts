@@ -80,13 +80,33 @@ function parsePastDate(text: string, label: string): string {
   );
 }
 
+/** Whether a value of `-w` is the path of a module, and not the name of a built-in workload. */
+export function isWorkloadFile(text: string = ""): boolean {
+  return /\.m?[jt]s$/.test(text);
+}
+
+function parseWorkload(text: string, label: string): string {
+  if (isWorkloadFile(text)) return text;
+  if (!/[./\\]/.test(text)) return oneOf(WORKLOAD_NAMES)(text, label);
+  throw new UsageError(
+    `${label} must be a name, or a file that ends with .ts or .js, not '${text}'`,
+  );
+}
+
+/** Returns the help of `-w`, for a command that has these built-in workloads. */
+export function describeWorkloadFlag(names: readonly string[]): string {
+  return `the workload, instead of a challenge: a TypeScript or JavaScript file that exports "workload", or one of ${
+    names.join(", ")
+  }`;
+}
+
 const FLAGS = {
   workload: {
     short: "w",
-    value: "NAME",
-    help: `the workload, instead of a challenge: ${WORKLOAD_NAMES.join(", ")}`,
+    value: "NAME|FILE",
+    help: describeWorkloadFlag(WORKLOAD_NAMES),
     default: "lin-kv",
-    parse: oneOf(WORKLOAD_NAMES),
+    parse: parseWorkload,
   },
   bin: {
     value: "PROGRAM",
@@ -319,6 +339,18 @@ const FLAGS = {
 
 export type TestValues = FlagValues<typeof FLAGS>;
 
+/**
+ * The flags that `gyre.json` and the settings of an exercise may have. They say what is
+ * tested. The "neutral" flags, such as `--seed` and `--virtual-time`, concern only one
+ * run or one machine. The exception is `--strict`, which decides what passes.
+ */
+export const SAVED_FLAGS: readonly string[] = Object.keys(FLAGS)
+  .filter((name) =>
+    name === "strict" || !flagsWithTrait(FLAGS, "neutral").includes(name)
+  )
+  // The challenge or the file decides the workload, and the other two may name files.
+  .filter((name) => !["workload", "node", "nodes-file"].includes(name));
+
 /** Lists flags that the help names without describing them. */
 export function flagList(names: readonly string[]): string {
   return names.map((name) => `--${name}`).join(", ");
@@ -369,6 +401,7 @@ export const TEST: CommandLine<typeof FLAGS> = {
     "test all solutions in this folder": "",
     "test one program with challenge 3c": "3c --bin node.py",
     "test again after each change": "3c --watch",
+    "test with an exercise of your own": "-w seats.ts --bin node.py",
   },
   groups: {
     "What to test": ["bin", "workload", "samples", "env", "save"],

@@ -15,7 +15,8 @@ import type { Request } from "../challenges/command.ts";
 import { type Program, resolveSourceOrProgram } from "../program/program.ts";
 import { parseConcurrency, readNodeIds } from "./cluster.ts";
 import { changedFlags, defaultsOf, withDefaults } from "./defaults.ts";
-import { TEST, type TestValues } from "./flags.ts";
+import { findExercise } from "./exercise_file.ts";
+import { isWorkloadFile, TEST, type TestValues } from "./flags.ts";
 import {
   checkChallenge,
   checkProgramArguments,
@@ -100,6 +101,7 @@ export function readTestCommand(
   const challenge = id === undefined
     ? undefined
     : compareWithOfficial(id, given, values, nodeIds);
+  const workloadFile = findExercise(values.workload)?.file;
   const namesTest = id !== undefined || given.includes("workload") ||
     given.includes("samples");
   return {
@@ -111,7 +113,8 @@ export function readTestCommand(
     ignored,
     warnings,
     options: {
-      workload: values.workload,
+      workload: workloadFile?.name ?? values.workload,
+      workloadFile,
       ...command,
       named: program ? undefined : named,
       ...runOptions(values, nodeIds),
@@ -161,7 +164,7 @@ function programWarnings(
 }
 
 function canMaelstromRun({ workload, samples }: TestValues): boolean {
-  return !isGyreOnlyWorkload(workload) && !samples;
+  return !isGyreOnlyWorkload(workload) && !isWorkloadFile(workload) && !samples;
 }
 
 /** Returns the options that don't depend on the program. */

@@ -19,12 +19,16 @@ export function findCheckedKind(
 ): DataKind | undefined {
   const hasCheck = (...names: readonly CheckName[]) =>
     findings.some((finding) => isFromCheck(finding, ...names));
-  if (hasCheck("set")) return "set";
-  if (hasCheck("counter")) return "counter";
-  if (hasCheck("linearizable")) return "registers";
   if (hasCheck("unique-ids")) return "ids";
-  // The other checkers share some names, and a user's check may well be named
-  // "order" or "lost". So the operations must fit, too.
+  // A user's check may well be named "linearizable" or "lost", and some checkers
+  // share names. So the operations must fit, too.
+  const hasOnly = (...names: string[]) =>
+    history.every(({ f }) => names.includes(f));
+  if (hasCheck("set") && hasOnly("add", "read")) return "set";
+  if (hasCheck("counter") && hasOnly("add", "read")) return "counter";
+  if (hasCheck("linearizable") && hasOnly("read", "write", "cas")) {
+    return "registers";
+  }
   const hasOperation = (name: string) => history.some(({ f }) => f === name);
   if (hasCheck(...LOG_CHECK_NAMES) && hasOperation("send")) return "logs";
   const hasTransactionCheck = hasCheck(

@@ -1,12 +1,12 @@
 /**
- * Finds a node that keeps refusing a final request: one that is sent at the end of a
- * run, when the network is healthy. Maelstrom ignores such a node, and so never
- * checks its state.
+ * Checks the errors of final requests: those that are sent at the end of a run, when
+ * the network is healthy. Maelstrom ignores such errors, and so never checks the
+ * state of their nodes.
  */
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { groupBy } from "../../util/group_by.ts";
-import { problem } from "./finding.ts";
+import { problem, undecided } from "./finding.ts";
 import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
 
 /**
@@ -21,7 +21,7 @@ export const FINAL_RETRY_WINDOW_MS = 30_000;
  * The errors that describe the data or a conflict, so a healthy node may return
  * them.
  */
-const LEGITIMATE_ERRORS: readonly number[] = [
+export const LEGITIMATE_ERRORS: readonly number[] = [
   ErrorCode.keyDoesNotExist,
   ErrorCode.keyAlreadyExists,
   ErrorCode.preconditionFailed,
@@ -73,4 +73,32 @@ export function checkFinalErrors(history: readonly HistoryEntry[]): Finding[] {
     `${lastRetry.node} refused its final "${type}" ${attemptCount} times on a healthy network: ${lastRetry.error}`;
   const refusal = problem("unavailable", [lastRetry], text, { type });
   return [{ check: "progress", outcome: "fail", ...refusal }];
+}
+
+/**
+ * Leaves a run undecided if one of its final requests has failed on all nodes. The
+ * workload's checker has then not seen that part of the state.
+ *
+ * @param findings The findings of that checker, which may say so already.
+ */
+export function checkFinalAnswers(
+  history: readonly HistoryEntry[],
+  findings: readonly Finding[],
+): Finding[] {
+  if (findings.some(({ kind }) => kind === "no-final-read")) return [];
+  const finals = history
+    .filter(({ final, follows }) => final && follows === undefined);
+  const byRequest = groupBy(finals, ({ request }) => canonical(request));
+  const [failed] = [...byRequest.values()]
+    .find((entries) => !entries.some(showsState)) ?? [];
+  if (failed === undefined) return [];
+  const request = canonical(failed.request);
+  const text =
+    `the final request ${request} failed on every node, so the state at the end was not checked: ${failed.error}`;
+  return [undecided("final", text, "no-final-read")];
+}
+
+/** A healthy node may report a conflict, but that says nothing about its data. */
+function showsState(entry: HistoryEntry): boolean {
+  return isServed(entry) && entry.code !== ErrorCode.txnConflict;
 }

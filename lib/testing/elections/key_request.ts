@@ -1,6 +1,6 @@
 /** The requests of an election run, which each workload turns into its own operations. */
 import type { Operation } from "../checkers/history.ts";
-import type { KeyOperations } from "../maelstrom/test_workload.ts";
+import type { KeyOperations } from "../maelstrom/built_in.ts";
 
 /** A request for one key. "write" is the key's first write, and stores the key itself. */
 export type KeyRequest =

@@ -5,7 +5,8 @@
 import { isNonEmpty } from "../../util/non_empty.ts";
 import { isServed } from "../checkers/final_errors.ts";
 import { type HistoryEntry, requestTypeOf } from "../checkers/history.ts";
-import type { MissingEvidence, TestWorkload } from "./test_workload.ts";
+import type { MissingEvidence } from "./built_in.ts";
+import type { Workload } from "./workload.ts";
 
 /**
  * A gap in which some nodes had no successful final request, which checks a node's
@@ -35,7 +36,7 @@ export type Gap = FinalGap | { kind: MissingEvidence | "no-request" };
  * 4. Final requests succeeded on only some nodes.
  */
 export function findGap(
-  workload: TestWorkload,
+  workload: Workload,
   history: readonly HistoryEntry[],
   nodeIds: readonly string[],
 ): Gap | undefined {

@@ -62,6 +62,16 @@ const TYPE_PREDICATES: Readonly<
   string: (value) => typeof value === "string",
 };
 
+/** Whether a value from a user's file is a schema. */
+export function isSchema(value: unknown): boolean {
+  if (typeof value === "string") return Object.hasOwn(TYPE_PREDICATES, value);
+  if (!isJsonObject(value) || Object.keys(value).length !== 1) return false;
+  const { literal, listOf, mapOf, tuple, oneOf } = value;
+  const parts = tuple ?? oneOf;
+  if (Array.isArray(parts)) return parts.every(isSchema);
+  return literal !== undefined || isSchema(listOf ?? mapOf);
+}
+
 /**
  * Compares a reply with its schema.
  *

@@ -4,6 +4,7 @@
  */
 import type { Body } from "../../core/rpc/message.ts";
 import type { SendBody } from "../../core/node/node.ts";
+import type { BuiltInMembers } from "./built_in.ts";
 import type { ReplySchemas } from "./reply_schema.ts";
 import type { DataKind } from "../checkers/data_kind.ts";
 import type { Finding, HistoryEntry, Operation } from "../checkers/history.ts";
@@ -23,13 +24,43 @@ export interface WorkloadClient {
   readonly history: readonly HistoryEntry[];
 }
 
+/** The requests with which `gyre leaks` looks for memory that a node never frees. */
+export interface LeakLoad {
+  /**
+   * Returns an operation that gives a node something new to tell its peers. A
+   * node may keep data for each of these.
+   *
+   * @param index The operation's number, from 0.
+   */
+  createUpdate(index: number): Operation;
+  /**
+   * Whether repeating an operation from `createUpdate` changes nothing, so that
+   * it may be sent to all nodes.
+   *
+   * @default {false}
+   */
+  isIdempotent?: boolean;
+  /**
+   * Operations that don't make a correct node's state grow, such as reads. The
+   * client sends them again and again.
+   */
+  repeated: readonly Operation[];
+  /**
+   * The time within which a node must remove the callback of an unanswered RPC,
+   * in ms.
+   *
+   * @ignore
+   */
+  maxCallbackLifetimeMs?: number;
+}
+
 /**
  * Defines the operations that clients send, and how their results are checked. The
  * methods must use neither a clock nor global state, so that runs are
  * reproducible.
  *
- * The methods must be synchronous: a simulation fails with a `TypeError` if one returns
- * a promise. A simulation passes copies to them, and copies their results. They may
+ * The methods must be synchronous: a run fails with a `TypeError` if one returns
+ * a promise. Gyre passes copies to them, and copies their results. They may
  * therefore change their arguments, for example by sorting the history.
  *
  * @example Clients that release the locks they hold
@@ -51,11 +82,11 @@ export interface WorkloadClient {
  * };
  * ```
  */
-export interface Workload {
+export interface Workload extends BuiltInMembers {
   /**
    * Generates an operation. If your function declares the `client` parameter,
-   * the simulator calls it just before the client sends each operation.
-   * Otherwise it generates the operations in advance. It counts the parameters
+   * Gyre calls it just before the client sends each operation.
+   * Otherwise it may generate the operations in advance. It counts the parameters
    * with `generate.length`, so don't use default values or rest parameters, and
    * give a wrapper as many parameters as the function that it wraps.
    *
@@ -106,7 +137,7 @@ export interface Workload {
    * harmless. If false, a reply after the client's timeout is a `late-reply`
    * violation. In Maelstrom, this also depends on the workload.
    *
-   * @default {false}
+   * @default false, or true in a file for `-w`
    */
   keepsClients?: boolean;
   /**
@@ -126,8 +157,19 @@ export interface Workload {
    */
   probe?(node: string, number: number): Operation[];
   /**
-   * Returns the final operations. They are sent to every node in order, once
-   * the nodes have had time to recover from all faults.
+   * Whether the nodes must make progress only when all of them are reachable, as
+   * when each node keeps a part of the data. All nodes then get the probes. By
+   * default, a simulation demands progress from a majority while the other nodes
+   * are down. The simulation's option `needs` overrides this.
+   *
+   * @default false, or true in a file for `-w`
+   */
+  needsAllNodes?: boolean;
+  /**
+   * Returns the final operations. They are sent in order, to one node after the
+   * other, once the nodes have had time to recover from all faults. If one of them
+   * fails on all nodes, the run is undecided. Errors 20, 21 and 22 don't count as
+   * failures, because they report the state of a key.
    *
    * @param history All operations so far. Gyre always passes it. It is optional
    * because users' workloads may wrap another and call its `final()` without an
@@ -157,7 +199,7 @@ export interface Workload {
    */
   check(history: readonly HistoryEntry[]): Finding[];
   /**
-   * Replaces `check` if the nodes have written to a service such as `lin-kv`.
+   * In a simulation, replaces `check` if the nodes have written to a service such as `lin-kv`.
    * Such data survives a crash, so this check can be stricter. It also runs before
    * `check` if nodes have crashed, and each of them uses its journal.
    *
@@ -179,6 +221,11 @@ export interface Workload {
    * other workload gets only the explanations that hold for all data.
    */
   dataKind?: DataKind;
+  /**
+   * The requests of `gyre leaks`. Leave this out if every request may make a
+   * correct node's state grow.
+   */
+  leakLoad?: LeakLoad;
 }
 
 /**

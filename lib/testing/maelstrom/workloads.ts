@@ -1,13 +1,10 @@
 /**
- * The registry of the workloads that `gyre test` runs. Each has a file in
+ * The registry of the workloads that `gyre test` runs. Each built-in one has a file in
  * `workloads/`.
  */
 import { ErrorCode } from "../../util/errors.ts";
-import type {
-  KeyOperations,
-  TestWorkload,
-  WorkloadOptions,
-} from "./test_workload.ts";
+import type { KeyOperations, WorkloadOptions } from "./built_in.ts";
+import type { Workload } from "./workload.ts";
 import { broadcastTest } from "./workloads/broadcast.ts";
 import { CALLBACKS_FLAGS, callbacksTest } from "./workloads/callbacks.ts";
 import { echoTest } from "./workloads/echo.ts";
@@ -26,7 +23,7 @@ import { uniqueIdsTest } from "./workloads/unique_ids.ts";
 /** A workload's factory and its settings for `gyre test`. */
 export interface WorkloadEntry {
   /** Creates the workload of one test. */
-  create(options: WorkloadOptions): TestWorkload;
+  create(options: WorkloadOptions): Workload;
   /**
    * Whether the workload exists in Gyre but not in Maelstrom. Tests of such a
    * workload don't imitate Maelstrom's leniency, and their reports don't mention
@@ -46,7 +43,7 @@ export interface WorkloadEntry {
   keyOperations?: KeyOperations;
 }
 
-/** The workloads, by name. */
+/** The built-in workloads, by name. */
 export const WORKLOADS: Readonly<Record<string, WorkloadEntry>> = {
   "broadcast": { create: broadcastTest },
   "callbacks": { create: callbacksTest, isGyreOnly: true, ...CALLBACKS_FLAGS },
@@ -68,25 +65,39 @@ export const WORKLOADS: Readonly<Record<string, WorkloadEntry>> = {
   "unique-ids": { create: uniqueIdsTest },
 };
 
-/** The names of all workloads. */
+/** The names of the built-in workloads. */
 export const WORKLOAD_NAMES: readonly string[] = Object.keys(WORKLOADS);
+
+/** The workloads that this thread has loaded from files, by name. */
+const loadedWorkloads = new Map<string, WorkloadEntry>();
+
+/** Registers the workload of a user's file. */
+export function addWorkload(name: string, entry: WorkloadEntry): void {
+  loadedWorkloads.set(name, entry);
+}
+
+/** Returns a built-in or a loaded workload. Only the simulator has further ones. */
+export function findWorkload(name: string): WorkloadEntry | undefined {
+  return loadedWorkloads.get(name) ?? WORKLOADS[name];
+}
 
 /**
  * Creates the workload of one test.
  *
- * @param name One of {@linkcode WORKLOAD_NAMES}.
  * @throws {RangeError} If the workload is unknown.
  */
 export function createWorkload(
   name: string,
   options: WorkloadOptions,
-): TestWorkload {
-  const entry = WORKLOADS[name];
-  if (entry === undefined) throw new RangeError(`Unknown workload "${name}"`);
-  return entry.create(options);
+): Workload {
+  const workload = findWorkload(name)?.create(options);
+  if (!workload) throw new RangeError(`Unknown workload "${name}"`);
+  const endsLikeMaelstrom = Object.hasOwn(WORKLOADS, name);
+  // A spread would lose the workload's getters.
+  return Object.assign(workload, { endsLikeMaelstrom });
 }
 
 /** Whether the named workload exists in Gyre but not in Maelstrom. */
 export function isGyreOnlyWorkload(name: string): boolean {
-  return WORKLOADS[name]?.isGyreOnly ?? false;
+  return findWorkload(name)?.isGyreOnly ?? false;
 }

@@ -189,7 +189,11 @@ export {
   checkTransactions,
   type TransactionsOptions,
 } from "../checkers/transactions.ts";
-export type { Workload, WorkloadClient } from "../maelstrom/workload.ts";
+export type {
+  LeakLoad,
+  Workload,
+  WorkloadClient,
+} from "../maelstrom/workload.ts";
 export type {
   ReplySchema,
   ReplySchemas,

@@ -114,7 +114,7 @@ export interface SimulationOptions {
    * `faults` contains the kinds "crash", "pause" or "partition", the other nodes
    * stay faulty for another `recoveryMs`.
    *
-   * @default a majority
+   * @default a majority, or all nodes if the workload has `needsAllNodes`
    */
   needs?: number;
   /**

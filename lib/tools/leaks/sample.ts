@@ -2,17 +2,14 @@
  * The options and measurements that both methods of `gyre leaks` share: the
  * check of each source line, and the check of a node's total size.
  */
-import type {
-  LeakLoad,
-  TestWorkload,
-} from "../../testing/maelstrom/test_workload.ts";
+import type { LeakLoad, Workload } from "../../testing/maelstrom/workload.ts";
 import type { Source } from "../languages/runtime.ts";
 import type { Machine, Usage } from "../process/machine.ts";
 import type { TestOptions } from "../runner/options.ts";
 
 export interface LeakOptions extends TestOptions {
   /** The test's workload, which must have a `leakLoad`. */
-  load: TestWorkload & { leakLoad: LeakLoad };
+  load: Workload & { leakLoad: LeakLoad };
   /** The source that the program was built from. */
   source: Source | undefined;
   /**

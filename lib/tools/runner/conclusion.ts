@@ -3,6 +3,7 @@
  * that Maelstrom would report are findings. Problems that only stricter checks
  * reveal are hints.
  */
+import { checkFinalAnswers } from "../../testing/checkers/final_errors.ts";
 import { problem } from "../../testing/checkers/finding.ts";
 import {
   countRequests,
@@ -10,7 +11,7 @@ import {
   type HistoryEntry,
 } from "../../testing/checkers/history.ts";
 import { checkSucceeded } from "../../testing/checkers/succeeded.ts";
-import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../testing/maelstrom/workload.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
 import { isComplete, isOpen } from "./load.ts";
 
@@ -32,13 +33,15 @@ export type Outcome = "valid" | "invalid" | "unknown";
  * @param availability The fraction of the requests that must succeed.
  */
 export function checkHistory(
-  workload: TestWorkload,
+  workload: Workload,
   history: readonly HistoryEntry[],
   availability = 0,
 ): Finding[] {
   if (history.length === 0) return []; // as with --rate 0
+  const findings = workload.check(history);
   return [
-    ...workload.check(history),
+    ...findings,
+    ...workload.endsLikeMaelstrom ? [] : checkFinalAnswers(history, findings),
     ...checkEachTypeSucceeds(history)
       .filter((finding) => !isOptional(finding, workload)),
     checkAvailability(history, availability),
@@ -50,13 +53,14 @@ export function checkHistory(
  * have continued.
  */
 export function provenFailures(
-  workload: TestWorkload,
+  workload: Workload,
   history: readonly HistoryEntry[],
   availability: number | undefined,
 ): Finding[] {
   if (history.length === 0) return [];
   const ended = history.filter((entry) => !isOpen(entry));
-  const certain = workload.check(history)
+  const findings = workload.needsWholeHistory ? [] : workload.check(history);
+  const certain = findings
     .filter((finding) => !workload.isProvisional?.(finding, history));
   // Only a demand for total availability can fail early. Enough later successes
   // would meet any lower demand.
@@ -92,7 +96,7 @@ function firstOperationOf({ operations }: Finding): number | undefined {
  * stuck.
  */
 export function isCertainFailure(
-  workload: TestWorkload,
+  workload: Workload,
   history: readonly HistoryEntry[],
   availability: number | undefined,
 ): boolean {
@@ -113,7 +117,7 @@ export function isCertainFailure(
  * searched quickly.
  */
 export function findHints(
-  workload: TestWorkload,
+  workload: Workload,
   history: readonly HistoryEntry[],
 ): Finding[] {
   const isTooLarge = countResultElements(history) > MAX_HINT_SIZE;
@@ -136,7 +140,7 @@ function countResultElements(history: readonly HistoryEntry[]): number {
 /** Whether a finding is about a type of request that Maelstrom doesn't require to succeed. */
 function isOptional(
   { type }: Finding,
-  { optionalRequestTypes = [] }: TestWorkload,
+  { optionalRequestTypes = [] }: Workload,
 ): boolean {
   return type !== undefined && optionalRequestTypes.includes(type);
 }

@@ -11,7 +11,7 @@ import type {
 import type { OnEnded } from "../../testing/elections/probe.ts";
 import { checkRecovery } from "../../testing/elections/stall.ts";
 import { typeLabelOf } from "../../testing/causes/messages/message.ts";
-import type { KeyOperations } from "../../testing/maelstrom/test_workload.ts";
+import type { KeyOperations } from "../../testing/maelstrom/built_in.ts";
 import type { Fault } from "../../testing/trace/fault.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
 import type { Load } from "./load.ts";

@@ -1,6 +1,6 @@
 /** Chooses the checks that fit the way in which a test has ended, and runs them. */
 import type { Finding, HistoryEntry } from "../../testing/checkers/history.ts";
-import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../testing/maelstrom/workload.ts";
 import { isGyreOnlyWorkload } from "../../testing/maelstrom/workloads.ts";
 import { checkHistory, OUTPUT_CHECK, provenFailures } from "./conclusion.ts";
 import { NoVerdict } from "./early_end.ts";
@@ -11,7 +11,7 @@ import type { TestOptions } from "./options.ts";
 /** All that the checks need to know about a test. */
 export interface TestRecord {
   options: Pick<TestOptions, "workload" | "availability">;
-  workload: TestWorkload;
+  workload: Workload;
   history: readonly HistoryEntry[];
   rejections: readonly Rejection[];
   /** Whether the test left out requests, because it seemed bound to fail. */

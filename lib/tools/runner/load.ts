@@ -12,7 +12,7 @@ import {
 import { PATIENT_CLIENT_MS } from "../../testing/elections/plan.ts";
 import type { OnEnded } from "../../testing/elections/probe.ts";
 import { clientOf } from "../../testing/causes/messages/message.ts";
-import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../testing/maelstrom/workload.ts";
 import { Client, type ClientWorld } from "../../testing/sim/cluster/client.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import { Random } from "../../util/random.ts";
@@ -92,13 +92,15 @@ export interface LoadContext {
   /** Delivers requests and replies. */
   network: TestNetwork;
   /** Generates the requests. */
-  workload: TestWorkload;
+  workload: Workload;
   /** Returns how often a node has been started. */
   incarnation(node: string): number;
   /** Whether a node runs and has been set up. Otherwise it gets no requests. */
   isReady(node: string): boolean;
   /** Called when a node breaks the protocol. */
   violated: ClientWorld["reportViolation"];
+  /** Gets an error of the workload. Most calls of its methods begin in a timer or a message. */
+  failed(error: unknown): void;
 }
 
 /**
@@ -182,7 +184,9 @@ export class Load {
     const client = this.#renewClientIfFailed(this.#findIdleWorker(node));
     const index = this.#nextIndex++;
     this.#endListeners.set(index, onEnded);
-    client.enqueue({ index, operation, node, final: false, probe });
+    this.#guard(() =>
+      client.enqueue({ index, operation, node, final: false, probe })
+    );
     return index;
   }
 
@@ -204,8 +208,7 @@ export class Load {
   /** Ends the requests to a node that was killed, as no reply can come. */
   killed(node: string): void {
     for (const worker of this.#workers) {
-      const { client } = worker;
-      if (worker.node === node && client.isBusy) client.timeoutEvent();
+      if (worker.node === node) this.#guard(worker.client.timeoutEvent);
     }
   }
 
@@ -221,22 +224,24 @@ export class Load {
     await this.#until(() => this.busy === 0 && this.#queued.length === 0);
   }
 
-  /**
-   * Lets each client send the workload's final requests, and waits for the
-   * replies.
-   */
+  /** Sends the workload's final requests, and waits for the replies. */
   async finish(): Promise<void> {
     const { time, workload } = this.#context;
     const untilUs = time.nowUs() + FINAL_LIMIT_MS * 1000;
     const operations = workload.final?.(this.history) ?? [];
+    const finishWorker = (worker: Worker) =>
+      this.#finishWorker(worker, operations, untilUs);
     const { script, nodeIds } = this.#options;
-    // One client per node keeps a scripted run small.
-    const workers = script
-      ? this.#workers.slice(0, nodeIds.length)
-      : this.#workers;
-    await Promise.all(
-      workers.map((worker) => this.#finishWorker(worker, operations, untilUs)),
-    );
+    if (workload.endsLikeMaelstrom) {
+      // One client per node keeps a scripted run small.
+      const count = script ? nodeIds.length : Infinity;
+      await Promise.all(this.#workers.slice(0, count).map(finishWorker));
+    } else {
+      // Requests that reach several nodes at once could all fail by conflict.
+      for (const node of nodeIds) {
+        await finishWorker(this.#findIdleWorker(node));
+      }
+    }
   }
 
   /** Sends the workload's requests for missing evidence, and waits for the replies. */
@@ -263,9 +268,9 @@ export class Load {
     operations: readonly Operation[],
     untilUs: number,
   ): Promise<void> {
-    const { time } = this.#context;
+    const { time, workload } = this.#context;
     const { resends, patienceMs = FINAL_RETRY_WINDOW_MS } = this.#options;
-    const maxRetries = resends ? FINAL_RETRIES : 0;
+    const maxRetries = resends || workload.repeatsFinal ? FINAL_RETRIES : 0;
     const pauseUs = Math.round(patienceMs / FINAL_RETRIES * 1000);
     let pausedUs = 0;
     for (const operation of operations) {
@@ -277,6 +282,8 @@ export class Load {
         pausedUs += pauseUs;
         entry = await this.#sendFinal(worker, operation, { probe: true });
       }
+      // Each further request to a silent node would cost another timeout.
+      if (entry?.unanswered && !workload.endsLikeMaelstrom) return;
     }
     await this.#sendFollowUps(worker, untilUs + pausedUs);
   }
@@ -375,12 +382,24 @@ export class Load {
     const { workload } = this.#context;
     const { nodeIds } = this.#options;
     const index = this.#nextIndex++;
-    this.#renewClientIfFailed(worker).enqueue({
-      index,
-      operation: (view) => workload.generate(random, index, nodeIds, view),
-      node: worker.node,
-      final: false,
-    });
+    const client = this.#renewClientIfFailed(worker);
+    this.#guard(() =>
+      client.enqueue({
+        index,
+        operation: (view) => workload.generate(random, index, nodeIds, view),
+        node: worker.node,
+        final: false,
+      })
+    );
+  }
+
+  /** Runs a step of a client, which may call the workload. */
+  #guard(step: () => void): void {
+    try {
+      step();
+    } catch (error) {
+      this.#context.failed(error);
+    }
   }
 
   /** Sends the requests that are due, and sets a timer for the next one. */
@@ -442,10 +461,12 @@ export class Load {
 
   #connect(): Client {
     const { time, network, workload, incarnation, violated } = this.#context;
-    const id = network.connect((message) => client.receive(message));
+    const id = network.connect((message) =>
+      this.#guard(() => client.receive(message))
+    );
     const world: ClientWorld = {
       nowUs: () => time.nowUs(),
-      schedule: (us, fn) => time.schedule(us, fn),
+      schedule: (us, fn) => time.schedule(us, () => this.#guard(fn)),
       sendRequest: (message) => network.send(message),
       incarnation,
       allocateFollowUpIndex: () => this.#nextIndex++,
@@ -479,7 +500,8 @@ export class Load {
   /** Marks a worker for a new client if a failed request has ended its old one. */
   #recordIfFatal(entry: HistoryEntry): void {
     if (entry.status === "ok") return;
-    if (this.#context.workload.keepsClient(entry)) return;
+    const { workload } = this.#context;
+    if (workload.isClientReusedAfter?.(entry) ?? workload.keepsClients) return;
     const id = clientOf(entry);
     const worker = this.#workers.find(({ client }) => client.id === id);
     if (worker) worker.fatalEntry = entry;

@@ -1,9 +1,10 @@
 /** The options of a test. */
 import type { TopologyShape } from "../../testing/maelstrom/topology.ts";
 import type { Latency } from "../../testing/maelstrom/latency.ts";
-import type { WorkloadOptions } from "../../testing/maelstrom/test_workload.ts";
+import type { WorkloadOptions } from "../../testing/maelstrom/built_in.ts";
 import type { Pace } from "../process/machine.ts";
 import type { Caveats, NodeCommand } from "../languages/runtime.ts";
+import type { WorkloadFile } from "../modules/workload_file.ts";
 import type { Script } from "./script.ts";
 
 /** All kinds of faults. */
@@ -16,6 +17,8 @@ export type NemesisFault = typeof NEMESIS_FAULTS[number];
 export interface TestOptions extends WorkloadOptions, Caveats {
   /** The workload's name. */
   workload: string;
+  /** The file that exports the workload, unless that is built in. */
+  workloadFile?: WorkloadFile | undefined;
   /** Absolute path of the node's program. */
   bin: string;
   /** The program's arguments. */

@@ -9,7 +9,7 @@ import {
   type Operation,
   requestTypeOf,
 } from "../../testing/checkers/history.ts";
-import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../testing/maelstrom/workload.ts";
 import { FIRST_PROBE_KEY } from "../../testing/maelstrom/workloads/keys.ts";
 import { canonical } from "../../util/canonical.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
@@ -48,7 +48,7 @@ export interface Hang {
 export interface ResendContext {
   time: Scheduler;
   network: TestNetwork;
-  workload: TestWorkload;
+  workload: Workload;
   /**
    * The duration of the faults, in ms. A node that backs off may sleep for
    * longer than that.
@@ -81,8 +81,7 @@ export class Resender {
 
   constructor(context: ResendContext) {
     this.#context = context;
-    this.#patienceMs = context.patienceMs ??
-      Math.max(MIN_PATIENCE_MS, 2 * context.loadMs);
+    this.#patienceMs = findPatienceMs(context);
   }
 
   /**
@@ -187,6 +186,13 @@ export class Resender {
     const finding: Finding = { check: "hang", outcome: "fail", ...facts };
     return { entry: resent, finding };
   }
+}
+
+/** Returns the time that a node gets to serve a request after the faults, in ms. */
+export function findPatienceMs(
+  { patienceMs, loadMs }: Pick<ResendContext, "patienceMs" | "loadMs">,
+): number {
+  return patienceMs ?? Math.max(MIN_PATIENCE_MS, 2 * loadMs);
 }
 
 /** Whether an operation got no reply, not even after its client's timeout. */

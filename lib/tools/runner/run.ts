@@ -2,11 +2,12 @@
  * Runs one test: starts the nodes, sends requests, causes faults, and checks
  * the history.
  */
+import { findCheckedKind } from "../../testing/checkers/checked_kind.ts";
 import type { Finding } from "../../testing/checkers/history.ts";
-import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../testing/maelstrom/workload.ts";
 import {
   createWorkload,
-  WORKLOADS,
+  findWorkload,
 } from "../../testing/maelstrom/workloads.ts";
 import { Random } from "../../util/random.ts";
 import { registerSecrets } from "../../util/shorten.ts";
@@ -39,7 +40,13 @@ import { type CausedFault, Nemesis } from "./nemesis.ts";
 import type { Rejection, TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import { Processes, type ProcessesContext } from "./processes.ts";
-import { type Hang, isNeverAnswered, Resender } from "./resend.ts";
+import { probeNodes } from "./probes.ts";
+import {
+  findPatienceMs,
+  type Hang,
+  isNeverAnswered,
+  Resender,
+} from "./resend.ts";
 import type { TestResult } from "./result.ts";
 import type { SampleResult } from "./samples/check.ts";
 import {
@@ -104,7 +111,7 @@ export class TestRun {
   readonly #output: TestOutput;
   readonly #machine: Machine;
   readonly #time: TestTime;
-  readonly #workload: TestWorkload;
+  readonly #workload: Workload;
   readonly #traffic: Traffic;
   readonly #network: TestNetwork;
   readonly #processes: Processes;
@@ -138,6 +145,8 @@ export class TestRun {
   /** Set if a phase was ended early, because a failure was certain. */
   #stoppedEarly: true | undefined;
   #samples: SampleResult[] = [];
+  /** The failure of the node that has not completed the workload's probe, if there is one. */
+  #probeFailures: Finding[] = [];
   readonly #stopController = new AbortController();
 
   /**
@@ -188,12 +197,13 @@ export class TestRun {
         this.#traffic.rejections.push({ ...facts, nodes: [node], text, line });
       },
       isReady: (node) => this.#ready.has(node),
+      failed: this.#earlyEnd.reject,
     });
   }
 
   #createElections(): ForcedElections | undefined {
     const { script, workload, nodeIds } = this.#options;
-    const operations = WORKLOADS[workload]?.keyOperations;
+    const operations = findWorkload(workload)?.keyOperations;
     const nemesis = this.#nemesis;
     const isScripted = nemesis instanceof ScriptedNemesis;
     if (!isScripted || !script?.elections || !operations) return undefined;
@@ -356,6 +366,7 @@ export class TestRun {
   #judge(hang: Resent["hang"]): TestResult {
     const findings = [
       ...checkTest(this.#record),
+      ...this.#probeFailures,
       ...this.#elections?.checkRecovery(this.#load.history) ?? [],
       ...sampleFindings(this.#samples),
     ];
@@ -390,7 +401,7 @@ export class TestRun {
     return nodeIds.map((node) => this.#processes.get(node)?.coverage?.());
   }
 
-  /** Plays the phases in order: samples, set-up, load, recovery and final requests. */
+  /** Plays the phases in order: samples, set-up, load, probes, recovery and final requests. */
   async #play(): Promise<void> {
     const { nodeIds, waitMs } = this.#options;
     await this.#runSamples();
@@ -415,7 +426,22 @@ export class TestRun {
     // A partition lasts while clients wait for their last replies.
     await Promise.all([this.#nemesis.stop(), this.#load.stop()]);
     this.#nemesis.heal();
+    await this.#sendProbes();
     if (this.#workload.final !== undefined) await this.#sendFinalRequests();
+  }
+
+  async #sendProbes(): Promise<void> {
+    const { probe, endsLikeMaelstrom } = this.#workload;
+    const { nodeIds, patienceMs } = this.#options;
+    // Wrong output fails the test anyway, and its node may be ignored.
+    const isDecided = this.#stoppedEarly || findWrongOutput(this.#record);
+    if (!probe || endsLikeMaelstrom || isDecided) return;
+    this.#probeFailures = await probeNodes(probe, {
+      time: this.#time,
+      load: this.#load,
+      nodeIds,
+      patienceMs: findPatienceMs({ patienceMs, loadMs: this.#loadMs }),
+    });
   }
 
   /** Resolves when the clients have no further requests to send. */
@@ -500,7 +526,10 @@ export class TestRun {
     const hasIgnoredNode = () =>
       nodeIds.some((id) => this.#network.isIgnored(id));
     if (!resends || !history.some(isNeverAnswered)) return {};
-    if (hasIgnoredNode() || failsAnyway(this.#record)) return {};
+    const lacksProgress = this.#probeFailures.length > 0;
+    if (hasIgnoredNode() || lacksProgress || failsAnyway(this.#record)) {
+      return {};
+    }
     const resender = new Resender({
       time: this.#time,
       network: this.#network,
@@ -610,7 +639,7 @@ export class TestRun {
       slowedLoop,
       endlessLoop,
       ...activity,
-      dataKind: this.#workload.dataKind,
+      dataKind: this.#workload.dataKind ?? findCheckedKind(findings, history),
       setUp: messages.setUp,
       startUs: this.#startUs,
       messagesBetweenNodes: messages.betweenNodes,

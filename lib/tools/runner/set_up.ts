@@ -6,7 +6,7 @@ import {
   findSchemaErrors,
   type ReplySchema,
 } from "../../testing/maelstrom/reply_schema.ts";
-import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../testing/maelstrom/workload.ts";
 import { topology } from "../../testing/maelstrom/topology.ts";
 import type { SendBody } from "../../core/node/node.ts";
 import type { TestTime } from "../process/machine.ts";
@@ -45,7 +45,7 @@ export class SetUpFailure extends Error {
 /** The parts of a test that its set-up needs. */
 export interface SetUpContext {
   options: Pick<TestOptions, "nodeIds" | "topology" | "seed">;
-  workload: TestWorkload;
+  workload: Workload;
   network: TestNetwork;
   time: TestTime;
 }

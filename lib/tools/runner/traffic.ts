@@ -8,7 +8,7 @@ import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { isClient } from "../../testing/causes/messages/message.ts";
 import type { RetryLoop } from "../../testing/causes/messages/retry_loop.ts";
 import { maelstromServices } from "../../testing/maelstrom/services.ts";
-import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../testing/maelstrom/workload.ts";
 import { isGyreOnlyWorkload } from "../../testing/maelstrom/workloads.ts";
 import { Random } from "../../util/random.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
@@ -30,7 +30,7 @@ export interface TrafficContext
   extends Pick<TestNetworkOptions, "delaysUs" | "route"> {
   time: Scheduler;
   /** The node that the workload plays itself, if it has one. */
-  peer: TestWorkload["peer"];
+  peer: Workload["peer"];
   /** The faults so far. The list grows during the test. */
   faults: readonly CausedFault[];
   /** Returns the operations so far. */

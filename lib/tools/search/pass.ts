@@ -2,8 +2,8 @@
  * Writes the verdict of a search in which all seeds passed, with its
  * reservations: the reasons why the pass proves less than it seems to.
  */
-import type { Unchecked } from "../../testing/maelstrom/test_workload.ts";
-import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
+import type { Unchecked } from "../../testing/maelstrom/built_in.ts";
+import { findWorkload } from "../../testing/maelstrom/workloads.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { plural } from "../../util/plural.ts";
 import { onlyMissing } from "../diagnosis/analysis/missing_replies.ts";
@@ -192,10 +192,10 @@ function listMissingFaults(
   const { nemesis, nodeIds, workload } = options;
   const hasPartitions = nemesis.includes("partition") ||
     seeds.exercised.partitioned > 0;
-  const isRefused = WORKLOADS[workload]?.refused?.includes("nemesis");
+  const isRefused = findWorkload(workload)?.refused?.includes("nemesis");
   if (hasPartitions || isRefused || nodeIds.length < 2) return [];
   // Without a challenge, the simulator draws its own faults, and has no --nemesis.
-  if (!plan.challenge && !options.named) return [];
+  if (!plan.challenge && !options.named && !options.workloadFile) return [];
   const reason = plan.challenge
     ? `challenge ${plan.challenge.id} has none`
     : "no seed had any";
@@ -212,7 +212,7 @@ function listMissingRestarts({ seeds }: PassedSearch): string[] {
 function listUncheckedRequirements(
   { last: { options }, seeds }: PassedSearch,
 ): Unchecked | undefined {
-  return WORKLOADS[options.workload]?.create(options).listUnchecked?.(
+  return findWorkload(options.workload)?.create(options).listUnchecked?.(
     seeds.checks,
   );
 }

@@ -9,7 +9,7 @@ import {
   findElectionGap,
   findGap,
 } from "../../testing/maelstrom/gaps.ts";
-import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
+import { findWorkload } from "../../testing/maelstrom/workloads.ts";
 import {
   countErrorReplies,
   type ErrorReplies,
@@ -31,6 +31,7 @@ import { checkHints, riskHints } from "../diagnosis/hints.ts";
 import { raftHints } from "../diagnosis/notes.ts";
 import type { Note } from "../diagnosis/words/note.ts";
 import type { Coverage } from "../languages/runtime.ts";
+import { WorkloadError } from "../modules/workload_error.ts";
 import { Exercised } from "../runner/exercised.ts";
 import { listChecks, type TestResult } from "../runner/result.ts";
 import { classifySplit, type Split } from "../runner/splits.ts";
@@ -300,6 +301,7 @@ export class Seeds {
     try {
       return await this.#engine.play(trial, isWanted);
     } catch (error) {
+      if (error instanceof WorkloadError) error.seed = trial.seed;
       const needsSeedInMessage = error instanceof WorkerError && seeds > 1 &&
         (error.kind === "stalled" || error.kind === "forbidden");
       if (needsSeedInMessage) {
@@ -367,7 +369,7 @@ export class Seeds {
     // Without a challenge, the simulator makes this check itself, and returns
     // no history.
     if (history.length === 0) return;
-    const workload = WORKLOADS[options.workload]?.create(options);
+    const workload = findWorkload(options.workload)?.create(options);
     const gap = workload
       ? findGap(workload, history, options.nodeIds)
       : undefined;

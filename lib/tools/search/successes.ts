@@ -9,7 +9,7 @@ import {
   type HistoryEntry,
   requestTypeOf,
 } from "../../testing/checkers/history.ts";
-import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
+import { findWorkload } from "../../testing/maelstrom/workloads.ts";
 import { type IsWanted, type Played, unlessDropped } from "./engine.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 
@@ -60,7 +60,7 @@ export class Successes {
   async findHopeless(
     { result: { history }, options }: Played,
   ): Promise<string | undefined> {
-    const workload = WORKLOADS[options.workload]?.create(options);
+    const workload = findWorkload(options.workload)?.create(options);
     const optionalRequestTypes = workload?.optionalRequestTypes ?? [];
     this.#recordSuccesses(history);
     for (const type of listRequestTypes(history)) {

@@ -1,5 +1,6 @@
 /** A worker that runs tasks, and is stopped if one hangs. */
 import { moduleUrl } from "../../util/installation.ts";
+import { WorkloadError } from "../modules/workload_error.ts";
 import { startThread, type Thread } from "../process/worker_thread.ts";
 
 /** A message from a worker. */
@@ -11,7 +12,7 @@ export type Answer =
   /** The task's result. */
   | { done: unknown }
   /** The reason why the task has no result. */
-  | { failed: WorkerError["kind"]; text: string };
+  | { failed: WorkerError["kind"] | "workload"; text: string };
 
 /** The error of a task that failed. */
 export class WorkerError extends Error {
@@ -26,6 +27,24 @@ export class WorkerError extends Error {
     super(text);
     this.kind = kind;
   }
+}
+
+/**
+ * Turns the error of a task into the worker's answer.
+ *
+ * @param describe Returns the text of an error that Gyre has not foreseen.
+ */
+export function toFailedAnswer(
+  error: unknown,
+  describe: (error: unknown) => string,
+): Answer {
+  if (error instanceof WorkloadError) {
+    return { failed: "workload", text: error.message };
+  }
+  if (error instanceof WorkerError) {
+    return { failed: error.kind, text: error.message };
+  }
+  return { failed: "error", text: describe(error) };
 }
 
 /** Whether an error says that a worker has made no progress. */
@@ -64,6 +83,7 @@ export class WatchedWorker<Task> {
    * @param stallSeconds The time without progress after which the worker is
    * terminated, in s.
    * @throws {WorkerError} The task failed or stalled.
+   * @throws {WorkloadError} The user's workload has a mistake.
    */
   ask<T>(
     task: Task,
@@ -77,9 +97,13 @@ export class WatchedWorker<Task> {
         clearTimeout(this.#timer);
         this.#onAnswer = undefined; // a late sign of life would start the timer again
       };
-      const fail = (kind: WorkerError["kind"], text: string) => {
+      const fail = (kind: WorkerError["kind"] | "workload", text: string) => {
         finish();
-        reject(new WorkerError(kind, text));
+        reject(
+          kind === "workload"
+            ? new WorkloadError(text)
+            : new WorkerError(kind, text),
+        );
       };
       const stalled = () => {
         this.end();

@@ -1,9 +1,9 @@
 /** Helpers for tests of single workloads. */
+import type { WorkloadOptions } from "../../../lib/testing/maelstrom/built_in.ts";
 import type {
-  TestWorkload,
-  WorkloadOptions,
-} from "../../../lib/testing/maelstrom/test_workload.ts";
-import type { WorkloadClient } from "../../../lib/testing/maelstrom/workload.ts";
+  Workload,
+  WorkloadClient,
+} from "../../../lib/testing/maelstrom/workload.ts";
 import { createWorkload } from "../../../lib/testing/maelstrom/workloads.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { historyOf, type Step } from "../checkers/history.ts";
@@ -21,7 +21,7 @@ export const OPTIONS: WorkloadOptions = {
 export function create(
   name: string,
   options: Partial<WorkloadOptions> = {},
-): TestWorkload {
+): Workload {
   return createWorkload(name, { ...OPTIONS, ...options });
 }
 

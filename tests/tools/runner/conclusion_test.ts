@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../../lib/testing/checkers/history.ts";
-import type { TestWorkload } from "../../../lib/testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../../lib/testing/maelstrom/workload.ts";
 import {
   checkHistory,
   combineOutcomes,
@@ -21,8 +21,8 @@ const FAILED: Finding = {
   text: "",
   operations: [0],
 };
-const workloadWith = (changes: Partial<TestWorkload> = {}) =>
-  ({ check: () => [], ...changes }) as TestWorkload;
+const workloadWith = (changes: Partial<Workload> = {}) =>
+  ({ check: () => [], ...changes }) as Workload;
 const failedChecks = (findings: Finding[]) =>
   findings.filter(({ outcome }) => outcome === "fail").map(({ check }) =>
     check

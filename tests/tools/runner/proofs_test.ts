@@ -50,9 +50,9 @@ async function outcomeOf(line: string, seed: number, fate?: Fate) {
 }
 
 for (const workload of WORKLOAD_NAMES) {
-  const { checksOnlyFinalReads = false } = create(workload);
+  const { needsWholeHistory = false } = create(workload);
   // The start of such a run has no final read, so a node for it is optional.
-  if (checksOnlyFinalReads && !hasSloppyNode(workload)) continue;
+  if (needsWholeHistory && !hasSloppyNode(workload)) continue;
   for (const variant of VARIANTS[workload] ?? [""]) {
     const line =
       `-w ${workload} --nodes n1 --concurrency 4 --rate 100 --time-limit 0.5 --recovery-time 0.1 ${variant}`;
@@ -84,8 +84,8 @@ for (const workload of WORKLOAD_NAMES) {
       assert(valid > 0, "no run was valid");
       assertEquals(
         proven === 0,
-        checksOnlyFinalReads,
-        "only a workload with checksOnlyFinalReads may never stop early",
+        needsWholeHistory,
+        "only a workload with needsWholeHistory may never stop early",
       );
     });
   }

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
-import type { TestWorkload } from "../../../lib/testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../../lib/testing/maelstrom/workload.ts";
 import { VirtualTime } from "../../../lib/tools/process/virtual_time.ts";
 import { TestNetwork } from "../../../lib/tools/runner/network.ts";
 import { Resender } from "../../../lib/tools/runner/resend.ts";
@@ -36,7 +36,7 @@ async function resend(
     if (hasBacklog) reply(earlier);
     if (replyMs) time.sleep(replyMs).then(() => reply(src));
   });
-  const workload = { request: ({ f }) => ({ type: f }) } as TestWorkload;
+  const workload = { request: ({ f }) => ({ type: f }) } as Workload;
   const resender = new Resender({
     time,
     network,

@@ -1,7 +1,7 @@
 /** Reads the samples that `--samples` names: a page, or a folder with pairs of files. */
 import { existsSync, statSync } from "node:fs";
 import { basename } from "node:path";
-import { SAMPLE_TIMEOUT_MS } from "../../../testing/maelstrom/test_workload.ts";
+import { SAMPLE_TIMEOUT_MS } from "../../../testing/maelstrom/built_in.ts";
 import { isFile, pathsIn } from "../../../tools/languages/shared/folders.ts";
 import { escapeInvisible } from "../../../util/characters.ts";
 import { UsageError } from "../../../util/command_line.ts";

@@ -2,7 +2,7 @@
 import {
   type Sample,
   SAMPLE_TIMEOUT_MS,
-} from "../../../testing/maelstrom/test_workload.ts";
+} from "../../../testing/maelstrom/built_in.ts";
 import { readBlock } from "./block.ts";
 import { BrokenLines } from "./broken_lines.ts";
 import { type Doubt, doubtAfterSample } from "./doubts.ts";

@@ -1,5 +1,5 @@
 /** Makes a sample from the lines of its input and its output. */
-import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
+import type { Sample } from "../../../testing/maelstrom/built_in.ts";
 import type { BrokenLines } from "./broken_lines.ts";
 import { type Doubt, findDoubts } from "./doubts.ts";
 import { type Line, refuseDeepJson } from "./lines.ts";

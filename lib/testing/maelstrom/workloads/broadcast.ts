@@ -2,11 +2,7 @@
 import type { BroadcastProtocol } from "../../../core/node/protocols.ts";
 import type { RepliesOf } from "../reply_schema.ts";
 import type { Workload } from "../workload.ts";
-import {
-  hadNoEffect,
-  type TestWorkload,
-  type WorkloadOptions,
-} from "../test_workload.ts";
+import { hadNoEffect, type WorkloadOptions } from "../built_in.ts";
 import { gSetWorkload, setTest } from "./g_set.ts";
 
 const REPLIES: RepliesOf<BroadcastProtocol> = {
@@ -26,9 +22,9 @@ export const broadcastWorkload: Workload = {
 };
 
 /** Creates the `broadcast` workload for `gyre test`. */
-export function broadcastTest(options: WorkloadOptions): TestWorkload {
+export function broadcastTest(options: WorkloadOptions): Workload {
   return {
     ...setTest(broadcastWorkload, "message", options),
-    keepsClient: (entry) => hadNoEffect(entry, "read"),
+    isClientReusedAfter: (entry) => hadNoEffect(entry, "read"),
   };
 }

@@ -8,7 +8,7 @@ import { MAX_LIFETIME_MS } from "../../checkers/callback_counts.ts";
 import { MIN_UNLOGGED } from "../../checkers/callback_evidence.ts";
 import { isFromCheck } from "../../checkers/check_name.ts";
 import type { Finding, Operation } from "../../checkers/history.ts";
-import type { EvidenceStep } from "../test_workload.ts";
+import type { EvidenceStep } from "../built_in.ts";
 import type { CallbackTarget } from "./callback_target.ts";
 
 /** The wait for a call that is about to happen, or for its line in the log. */

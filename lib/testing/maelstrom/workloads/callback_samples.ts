@@ -3,7 +3,7 @@
  * callbacks of unanswered RPCs.
  */
 import type { Body } from "../../../core/rpc/message.ts";
-import { type Sample, SAMPLE_TIMEOUT_MS } from "../test_workload.ts";
+import { type Sample, SAMPLE_TIMEOUT_MS } from "../built_in.ts";
 
 /**
  * Returns the sample cases. The first expects no pending callbacks on a fresh node.

@@ -8,7 +8,7 @@ import {
   MIN_LIFETIME_MS,
   type SeenRpc,
 } from "../../checkers/callback_counts.ts";
-import type { SimulatedPeer } from "../test_workload.ts";
+import type { SimulatedPeer } from "../built_in.ts";
 
 /** The delay of each reply to one RPC, in ms. An empty schedule sends no reply. */
 type ReplySchedule = readonly number[];

@@ -20,11 +20,7 @@ import {
   checkReportedNumber,
   checkScanErrors,
 } from "../../checkers/callback_scans.ts";
-import {
-  countAcknowledged,
-  type TestWorkload,
-  type WorkloadOptions,
-} from "../test_workload.ts";
+import { countAcknowledged, type WorkloadOptions } from "../built_in.ts";
 import type { Workload } from "../workload.ts";
 import { seekCalls } from "./callback_rounds.ts";
 import { callbackSamples } from "./callback_samples.ts";
@@ -161,7 +157,7 @@ export const CALLBACKS_FLAGS = {
  * Creates the `callbacks` workload for `gyre test`. A simulated peer receives
  * the RPCs.
  */
-export function callbacksTest(options: WorkloadOptions): TestWorkload {
+export function callbacksTest(options: WorkloadOptions): Workload {
   const { nodeIds, pauseToleranceMs, seed, aimsAtReaper = false } = options;
   const callbackEvents = options.callbackEvents ?? (() => []);
   const target = new CallbackTarget(nodeIds, seed, { aimsAtReaper });
@@ -202,7 +198,7 @@ export function callbacksTest(options: WorkloadOptions): TestWorkload {
       send_fire_forget: { pending: "integer" },
       pending_count: { count: "integer" },
     },
-    keepsClient: () => true,
+    keepsClients: true,
     repliesAtOnce: true,
     leakLoad: {
       createUpdate: fire,

@@ -3,11 +3,7 @@ import { checkEcho } from "../../checkers/echo.ts";
 import type { EchoProtocol } from "../../../core/node/protocols.ts";
 import type { RepliesOf } from "../reply_schema.ts";
 import type { Workload } from "../workload.ts";
-import {
-  countAcknowledged,
-  hadNoEffect,
-  type TestWorkload,
-} from "../test_workload.ts";
+import { countAcknowledged, hadNoEffect } from "../built_in.ts";
 
 /** The number of different texts that a test sends. */
 const TEXT_COUNT = 128;
@@ -25,14 +21,14 @@ export const echoWorkload: Workload = {
 };
 
 /** Creates the `echo` workload for `gyre test`. */
-export function echoTest(): TestWorkload {
+export function echoTest(): Workload {
   return {
     ...echoWorkload,
     generate: (random) => ({
       f: "echo",
       value: `Please echo ${random.int(TEXT_COUNT)}`,
     }),
-    keepsClient: hadNoEffect,
+    isClientReusedAfter: hadNoEffect,
     leakLoad: {
       createUpdate: (index) => ({ f: "echo", value: `Please echo ${index}` }),
       repeated: [{ f: "echo", value: "Please echo 0" }],

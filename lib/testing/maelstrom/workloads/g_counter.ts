@@ -1,6 +1,6 @@
 /** The workload `g-counter`. */
 import type { Workload } from "../workload.ts";
-import type { TestWorkload, WorkloadOptions } from "../test_workload.ts";
+import type { WorkloadOptions } from "../built_in.ts";
 import { pnCounterTest, pnCounterWorkload } from "./pn_counter.ts";
 
 /** The exclusive upper bound of a generated delta. */
@@ -26,7 +26,7 @@ export const gCounterWorkload: Workload = {
 };
 
 /** Creates the `g-counter` workload for `gyre test`. */
-export function gCounterTest(options: WorkloadOptions): TestWorkload {
+export function gCounterTest(options: WorkloadOptions): Workload {
   return {
     ...pnCounterTest(options),
     generate: (random) =>

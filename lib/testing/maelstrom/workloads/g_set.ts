@@ -11,9 +11,8 @@ import type { Workload } from "../workload.ts";
 import {
   countAcknowledged,
   describeFinalReaders,
-  type TestWorkload,
   type WorkloadOptions,
-} from "../test_workload.ts";
+} from "../built_in.ts";
 import { FIRST_PROBE_KEY } from "./keys.ts";
 
 /** The share of a simulation's operations that add an element. */
@@ -51,7 +50,7 @@ export const gSetWorkload: Workload = {
 };
 
 /** Creates the `g-set` workload for `gyre test`. */
-export function gSetTest(options: WorkloadOptions): TestWorkload {
+export function gSetTest(options: WorkloadOptions): Workload {
   return setTest(gSetWorkload, "element", options);
 }
 
@@ -65,7 +64,7 @@ export function setTest(
   workload: Workload,
   noun: string,
   { nodeIds }: WorkloadOptions,
-): TestWorkload {
+): Workload {
   let nextElement = 0;
   return {
     ...workload,
@@ -73,7 +72,6 @@ export function setTest(
       random.chance(TEST_READ_SHARE)
         ? { f: "read" }
         : { f: "add", value: nextElement++ },
-    keepsClient: () => false,
     withNewValues: (operation, newValue) =>
       operation.f === "add" ? { ...operation, value: newValue() } : operation,
     leakLoad: {
@@ -83,9 +81,8 @@ export function setTest(
     },
     hasStableLatencies: true,
     check: checkLastReads,
-    checksOnlyFinalReads: true,
     // A missing element may still arrive before the final reads.
-    isProvisional: () => true,
+    needsWholeHistory: true,
     checkForHints: (history) => checkSet(history, { ownWrites: true }),
     missingEvidence: (history) =>
       countAcknowledged(history, "add") === 0 ? "no-write" : undefined,

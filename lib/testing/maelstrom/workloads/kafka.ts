@@ -36,9 +36,8 @@ import {
 import {
   countAcknowledged,
   hadNoEffect,
-  type TestWorkload,
   type WorkloadOptions,
-} from "../test_workload.ts";
+} from "../built_in.ts";
 import { KafkaClients } from "./kafka_clients.ts";
 import { commitAfter, positionsAfter, startOffsets } from "./kafka_offsets.ts";
 import { FIRST_PROBE_KEY, type KeyRotation, splitIntoChunks } from "./keys.ts";
@@ -187,7 +186,7 @@ function isUnrequested(finding: Finding): boolean {
 }
 
 /** Creates the `kafka` workload for `gyre test`. */
-export function kafkaTest(options: WorkloadOptions): TestWorkload {
+export function kafkaTest(options: WorkloadOptions): Workload {
   const clients = new KafkaClients(options);
   return {
     ...kafkaWorkload,
@@ -196,7 +195,7 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
     followUp: (entry, { id }) => clients.followUp(entry, id),
     final: () => clients.firstFinalPoll(),
     nextFinal: (id) => clients.nextFinalPoll(id),
-    keepsClient: (entry) => hadNoEffect(entry, "committed"),
+    isClientReusedAfter: (entry) => hadNoEffect(entry, "committed"),
     withNewValues: (operation, newValue) =>
       operation.f === "send" ? { ...operation, value: newValue() } : operation,
     leakLoad: {

@@ -11,7 +11,7 @@ import {
   type Offsets,
   type PollRequest,
 } from "../../checkers/kafka/operations.ts";
-import type { WorkloadOptions } from "../test_workload.ts";
+import type { WorkloadOptions } from "../built_in.ts";
 import type { WorkloadClient } from "../workload.ts";
 import {
   commitAfter,

@@ -1,6 +1,6 @@
 /** Key selection and batching that several workloads share. */
 import type { Random } from "../../../util/random.ts";
-import type { WorkloadOptions } from "../test_workload.ts";
+import type { WorkloadOptions } from "../built_in.ts";
 
 /**
  * The lowest key or value of a probe, a request that tests whether a node has

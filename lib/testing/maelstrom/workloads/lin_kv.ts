@@ -13,9 +13,8 @@ import {
 import {
   countAcknowledged,
   type KeyOperations,
-  type TestWorkload,
   type WorkloadOptions,
-} from "../test_workload.ts";
+} from "../built_in.ts";
 import { FIRST_PROBE_KEY, type KeyRotation, pickKey } from "./keys.ts";
 
 /**
@@ -86,13 +85,12 @@ export const REGISTER_OPERATIONS: KeyOperations = {
 };
 
 /** Creates the `lin-kv` workload for `gyre test`. */
-export function linKvTest(options: WorkloadOptions): TestWorkload {
+export function linKvTest(options: WorkloadOptions): Workload {
   const clients = new RegisterClients(options);
   return {
     ...linKvWorkload,
     generate: (random, _index, _nodes, client) =>
       clients.generate(random, requireClient(client)),
-    keepsClient: () => true,
     leakLoad: {
       createUpdate: (key) => ({ f: "write", key, value: 1 }),
       repeated: [{ f: "read", key: 0 }],

@@ -10,9 +10,8 @@ import type { Workload } from "../workload.ts";
 import {
   countAcknowledged,
   describeFinalReaders,
-  type TestWorkload,
   type WorkloadOptions,
-} from "../test_workload.ts";
+} from "../built_in.ts";
 
 /** The share of a simulation's operations that are additions. */
 const SIMULATION_ADD_SHARE = 0.8;
@@ -48,21 +47,20 @@ export const pnCounterWorkload: Workload = {
 };
 
 /** Creates the `pn-counter` workload for `gyre test`. */
-export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
+export function pnCounterTest({ nodeIds }: WorkloadOptions): Workload {
   return {
     ...pnCounterWorkload,
     generate: (random) =>
       random.chance(TEST_READ_SHARE)
         ? { f: "read" }
         : { f: "add", value: random.int(2 * MAX_DELTA) - MAX_DELTA },
-    keepsClient: () => false,
     leakLoad: {
       // The delta starts at 1, because adding 0 would not change the counter.
       createUpdate: (index) => ({ f: "add", value: index + 1 }),
       repeated: [{ f: "read" }],
     },
     check: checkFinalSums,
-    checksOnlyFinalReads: true,
+    needsWholeHistory: true,
     checkForHints: (history) => checkCounter(history, { ownWrites: true }),
     missingEvidence: (history) =>
       history.some(hasChangedCounter) ? undefined : "no-write",

@@ -13,9 +13,8 @@ import type { Workload } from "../workload.ts";
 import {
   countAcknowledged,
   type MissingEvidence,
-  type TestWorkload,
   type WorkloadOptions,
-} from "../test_workload.ts";
+} from "../built_in.ts";
 import {
   FIRST_PROBE_KEY,
   KeyPool,
@@ -106,7 +105,7 @@ export function transactionsWorkload(
 export function transactionsTest(
   kind: TransactionKind,
   options: WorkloadOptions,
-): TestWorkload {
+): Workload {
   const { writeType, check } = kind;
   const { consistencyModels, maxTxnLength } = options;
   const keys = new KeyPool(options);
@@ -125,7 +124,6 @@ export function transactionsTest(
     },
     check: (history) => check(history, { consistencyModels, likeElle: true }),
     checkForHints: (history) => check(history, { consistencyModels }),
-    keepsClient: () => true,
     withNewValues(txn, newValue) {
       const withNewValue = ([type, key]: TxnOperation): TxnOperation => {
         const value = type === writeType ? newValue() : null;

@@ -2,11 +2,7 @@
 import { prohibitedBy } from "../../checkers/consistency.ts";
 import { checkListAppend } from "../../checkers/list_append.ts";
 import type { Workload } from "../workload.ts";
-import type {
-  KeyOperations,
-  TestWorkload,
-  WorkloadOptions,
-} from "../test_workload.ts";
+import type { KeyOperations, WorkloadOptions } from "../built_in.ts";
 import {
   type TransactionKind,
   transactionsTest,
@@ -36,7 +32,7 @@ export const LIST_OPERATIONS: KeyOperations = {
 };
 
 /** Creates the `txn-list-append` workload for `gyre test`. */
-export function txnListAppendTest(options: WorkloadOptions): TestWorkload {
+export function txnListAppendTest(options: WorkloadOptions): Workload {
   // G1a is the anomaly of reading what a failed transaction wrote.
   const allowsDirtyReads = !prohibitedBy(options.consistencyModels).has("G1a");
   return {

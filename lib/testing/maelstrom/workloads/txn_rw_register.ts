@@ -1,7 +1,7 @@
 /** The workload `txn-rw-register`. */
 import { checkTransactions } from "../../checkers/transactions.ts";
 import type { Workload } from "../workload.ts";
-import type { TestWorkload, WorkloadOptions } from "../test_workload.ts";
+import type { WorkloadOptions } from "../built_in.ts";
 import {
   type TransactionKind,
   transactionsTest,
@@ -24,6 +24,6 @@ export const txnRwRegisterWorkload: Workload = {
 };
 
 /** Creates the `txn-rw-register` workload for `gyre test`. */
-export function txnRwRegisterTest(options: WorkloadOptions): TestWorkload {
+export function txnRwRegisterTest(options: WorkloadOptions): Workload {
   return transactionsTest(REGISTERS, options);
 }

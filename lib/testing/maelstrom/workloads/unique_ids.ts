@@ -4,7 +4,7 @@ import { checkUniqueIds } from "../../checkers/unique_ids.ts";
 import type { UniqueIdsProtocol } from "../../../core/node/protocols.ts";
 import type { RepliesOf } from "../reply_schema.ts";
 import type { Workload } from "../workload.ts";
-import { countAcknowledged, type TestWorkload } from "../test_workload.ts";
+import { countAcknowledged } from "../built_in.ts";
 
 const REPLIES: RepliesOf<UniqueIdsProtocol> = { generate: { id: "any" } };
 
@@ -21,10 +21,9 @@ export const uniqueIdsWorkload: Workload = {
 };
 
 /** Creates the `unique-ids` workload for `gyre test`. */
-export function uniqueIdsTest(): TestWorkload {
+export function uniqueIdsTest(): Workload {
   return {
     ...uniqueIdsWorkload,
-    keepsClient: () => true,
     checkCost: 0.2, // the transaction checker costs 1
     checkForHints: checkIdsComparable,
     missingEvidence: (history) =>

@@ -185,6 +185,11 @@ export class Client {
     return this.#inFlight !== undefined;
   }
 
+  /** Whether all of the client's operations have ended. */
+  get isDone(): boolean {
+    return !this.isBusy && this.#queue.length === 0;
+  }
+
   /** Starts to send requests. */
   start(): void {
     this.#isStarted = true;

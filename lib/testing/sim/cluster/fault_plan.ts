@@ -161,10 +161,10 @@ function planFault(
 }
 
 /** The options that determine a simulation's faults. */
-type FaultPlanOptions = Pick<
-  SimulationOptions,
-  "seed" | "faults" | "needs" | "crashes"
->;
+interface FaultPlanOptions
+  extends Pick<SimulationOptions, "seed" | "faults" | "crashes"> {
+  needs?: number | undefined;
+}
 
 /** Whether nodes may lose their disks. */
 export function hasWipes(faults: FaultPlanOptions["faults"] = []): boolean {

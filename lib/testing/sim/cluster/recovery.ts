@@ -1,4 +1,5 @@
 /** Checks that nodes make progress after the faults, or despite an outage. */
+import { ErrorCode } from "../../../util/errors.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Problem } from "../../checkers/finding.ts";
@@ -56,6 +57,10 @@ interface Progress {
  * starts from the first operation. A node makes progress once all operations of
  * an attempt have succeeded.
  *
+ * An error may come from a conflict with the operations of another node, which
+ * would recur if both tried again together. So the attempts after an error take
+ * turns. Those after a timeout don't, because each of them may take seconds.
+ *
  * Promise: A majority of the nodes can serve requests without the others.
  * Source: docs/nodes/testing.md#checks
  */
@@ -69,6 +74,8 @@ export class Recovery {
   readonly #progressByNode = new NodeMap<Progress>();
   /** Set only if some nodes are unreachable during the period. */
   #outage: Outage | undefined;
+  /** The nodes whose attempts take turns. It is the first node's turn. */
+  readonly #turns: string[] = [];
   #isOver = false;
 
   /**
@@ -89,8 +96,8 @@ export class Recovery {
   }
 
   /** Starts the period by sending each healthy node its first operation. */
-  begin(outage: Outage): void {
-    if (outage.unreachable.length > 0) this.#outage = outage;
+  begin(outage?: Outage): void {
+    if (outage?.unreachable.length) this.#outage = outage;
     for (const node of this.#healthyNodes) {
       this.#progressByNode.set(node, {
         operations: this.#planAttempt(node, 0),
@@ -108,18 +115,34 @@ export class Recovery {
    * and schedules a new attempt after a failure.
    */
   onOperationEnd(entry: HistoryEntry): void {
-    const { node, status } = entry;
+    const { node, status, code } = entry;
     const progress = this.#progressByNode.require(node);
     progress.lastEnded = entry;
     if (status === "ok") {
       progress.successCount++;
-      this.#sendNext(node);
-    } else {
-      progress.successCount = 0;
-      progress.operations = this.#planAttempt(node, progress.attemptCount);
-      progress.attemptCount++;
-      this.#world.scheduleAfter(RETRY_DELAY_MS, () => this.#sendNext(node));
+      if (hasSucceeded(progress)) this.#endTurn(node);
+      else this.#sendNext(node);
+      return;
     }
+    progress.successCount = 0;
+    progress.operations = this.#planAttempt(node, progress.attemptCount);
+    progress.attemptCount++;
+    this.#endTurn(node);
+    const mayBeConflict = code !== undefined && code !== ErrorCode.timeout;
+    if (mayBeConflict) this.#turns.push(node);
+    if (!mayBeConflict || this.#turns[0] === node) this.#retry(node);
+  }
+
+  /** Passes the turn on, if the node has it. */
+  #endTurn(node: string): void {
+    if (this.#turns[0] !== node) return;
+    this.#turns.shift();
+    const [next] = this.#turns;
+    if (next !== undefined) this.#retry(next);
+  }
+
+  #retry(node: string): void {
+    this.#world.scheduleAfter(RETRY_DELAY_MS, () => this.#sendNext(node));
   }
 
   /** Stops sending operations. The results of those in flight still count. */
@@ -131,8 +154,7 @@ export class Recovery {
   findStuckNodes(): StuckNode[] {
     const stuckNodes: StuckNode[] = [];
     for (const [node, progress] of this.#progressByNode) {
-      const hasSucceeded = progress.successCount >= progress.operations.length;
-      if (hasSucceeded) continue;
+      if (hasSucceeded(progress)) continue;
       stuckNodes.push({ node, problem: this.#describeProblem(node, progress) });
     }
     return stuckNodes;
@@ -168,6 +190,10 @@ export class Recovery {
     progress.requestCount++;
     this.#world.sendOperation(node, operation);
   }
+}
+
+function hasSucceeded({ successCount, operations }: Progress): boolean {
+  return successCount >= operations.length;
 }
 
 function describeOutage(

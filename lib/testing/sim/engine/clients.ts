@@ -66,6 +66,8 @@ export class Clients {
   /** The number of load operations that are planned or in flight. */
   #unfinishedLoadCount = 0;
   #recovery: Recovery | undefined;
+  /** Lets the next node get its final operations, if it is that node's turn. */
+  #onFinalEnded: (() => void) | undefined;
   /** The retry count of each final operation, keyed by node and request. */
   readonly #finalRetryCounts: Map<string, number> = new Map();
   /** The callbacks of `onceEnded`, by the operation's index. */
@@ -262,9 +264,14 @@ export class Clients {
     this.#mirror?.update(entry);
     this.#parts.recorder.recordRawEvent("complete", formatCompletion(entry));
     this.#endListeners.get(entry.index)?.(entry);
-    if (entry.final) this.#retryIfRefused(entry);
-    else if (isLoad(entry)) this.#unfinishedLoadCount--;
-    else if (isRecoveryProbe(entry)) this.#recovery?.onOperationEnd(entry);
+    if (entry.final) {
+      this.#retryIfRefused(entry);
+      this.#onFinalEnded?.();
+    } else if (isLoad(entry)) {
+      this.#unfinishedLoadCount--;
+    } else if (isRecoveryProbe(entry)) {
+      this.#recovery?.onOperationEnd(entry);
+    }
   }
 
   /**
@@ -293,22 +300,28 @@ export class Clients {
   }
 
   /**
-   * Sends the final operations to every node. The simulation lasts until they
-   * have ended.
+   * Sends the final operations to one node after the other, because they could all
+   * fail by conflict otherwise. The simulation lasts until they have ended.
    */
   #sendFinalOperations(workload: Workload, clients: readonly Client[]): void {
     const operations = workload.final?.(this.history) ?? [];
     if (operations.length === 0) return;
     const { options, scheduler, nodeIds } = this.#parts;
-    for (const [i, node] of nodeIds.entries()) {
-      // With `clientsPerNode`, client `i` belongs to node `i`. Otherwise, there
-      // may be fewer clients than nodes.
-      const client = clients[i % clients.length]!;
+    const sendToNode = (position: number) => {
+      const node = nodeIds[position];
+      if (node === undefined) return;
+      // With `clientsPerNode`, each node has the client of its own position.
+      // Otherwise, there may be fewer clients than nodes.
+      const client = clients[position % clients.length]!;
+      this.#onFinalEnded = () => {
+        if (client.isDone) sendToNode(position + 1);
+      };
       for (const operation of operations) {
         const index = this.#nextIndex++;
         client.enqueue({ index, operation, node, final: true });
       }
-    }
+    };
+    sendToNode(0);
     this.#extendRunUntilIdle(
       clients,
       scheduler.nowUs + options.quietMs * US_PER_MS,

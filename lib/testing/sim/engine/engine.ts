@@ -83,7 +83,10 @@ export class Engine {
     this.parts = parts;
     this.#setUp = this.#createSetUp();
     const { nodeIds, recoveryMs, options: { durationMs } } = parts;
-    const plan = planAllFaults(parts.options, nodeIds, durationMs, recoveryMs);
+    const needs = parts.options.needs ??
+      (parts.workload?.needsAllNodes ? nodeIds.length : undefined);
+    const faultOptions = { ...parts.options, needs };
+    const plan = planAllFaults(faultOptions, nodeIds, durationMs, recoveryMs);
     this.#plannedFaults = plan.faults;
 
     const userChecks = new UserChecks(parts);
@@ -220,6 +223,7 @@ export class Engine {
     history: readonly HistoryEntry[] = this.clients.history,
   ): Finding[] {
     const findings = judgeHistory(this.parts.workload, history, {
+      hasElections: this.parts.options.elections !== undefined,
       hasServiceWrites: this.#delivery.hasServiceWrites,
       hasJournals: this.#haveCrashedNodesJournals(),
       hasChecks: this.parts.checks.length > 0,

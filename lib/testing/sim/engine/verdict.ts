@@ -1,4 +1,5 @@
 /** Judges a simulation by its history and its violations. */
+import { checkFinalAnswers } from "../../checkers/final_errors.ts";
 import { checkSucceeded } from "../../checkers/succeeded.ts";
 import type { Finding, HistoryEntry } from "../../checkers/history.ts";
 import { show } from "../../../core/rpc/message.ts";
@@ -28,6 +29,8 @@ export interface HistoryContext {
   hasJournals: boolean;
   /** Whether the user has supplied custom checks. */
   hasChecks: boolean;
+  /** Whether the run forces elections. */
+  hasElections: boolean;
   /**
    * Whether an intervention sent messages that the workload's checker doesn't
    * know about.
@@ -46,10 +49,15 @@ export function judgeHistory(
   history: readonly HistoryEntry[],
   context: HistoryContext,
 ): Finding[] {
-  const { hasChecks, hasForeignMessages } = context;
+  const { hasChecks, hasElections, hasForeignMessages } = context;
   if (workload === undefined) return hasChecks ? [] : [NOTHING_CHECKED];
   const workloadFindings = runChecker(workload, history, context);
-  const findings = [...workloadFindings, ...checkSucceeded(history)];
+  const findings = [
+    ...workloadFindings,
+    // An election run sends its own final reads, and only to leaders.
+    ...hasElections ? [] : checkFinalAnswers(history, workloadFindings),
+    ...checkSucceeded(history),
+  ];
   return hasForeignMessages ? findings.map(downgradeFailure) : findings;
 }
 

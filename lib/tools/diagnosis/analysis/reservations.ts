@@ -5,7 +5,7 @@
  */
 import { officialValue } from "../../../testing/maelstrom/challenges.ts";
 import type { Gap } from "../../../testing/maelstrom/gaps.ts";
-import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import { findWorkload } from "../../../testing/maelstrom/workloads.ts";
 import type { Caveats, StaleBuild } from "../../languages/runtime.ts";
 import { commonCode, type ErrorReplies, sumCounts } from "./error_replies.ts";
 import { type MissingReplies, totalMissing } from "./missing_replies.ts";
@@ -180,7 +180,7 @@ function forErrors(
   workload: string,
   replies: readonly ErrorReplies[] = [],
 ): Reservation[] {
-  const expectedErrors = WORKLOADS[workload]?.expectedErrors ?? [];
+  const expectedErrors = findWorkload(workload)?.expectedErrors ?? [];
   const errors = replies.filter(({ code }) =>
     code === undefined || !expectedErrors.includes(code)
   );

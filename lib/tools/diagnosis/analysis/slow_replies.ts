@@ -2,7 +2,7 @@
  * Finds out whether slow replies have cost a run most of its requests. A client
  * waits for each reply, so a slow node gets fewer requests than planned.
  */
-import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import { findWorkload } from "../../../testing/maelstrom/workloads.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 
@@ -46,7 +46,7 @@ export const NO_REQUESTS: ReplyPace = {
  * workloads, a correct node may wait for its peers or for a store.
  */
 export function expectsPromptReplies(options: TestOptions): boolean {
-  return WORKLOADS[options.workload]?.create(options).repliesAtOnce ?? false;
+  return findWorkload(options.workload)?.create(options).repliesAtOnce ?? false;
 }
 
 /** Measures the pace of a run. It counts nothing if the nodes may delay their replies. */

@@ -10,8 +10,8 @@ import {
   RECOVERY_SECONDS,
 } from "../../../testing/maelstrom/challenges.ts";
 import { findGap } from "../../../testing/maelstrom/gaps.ts";
-import type { TestWorkload } from "../../../testing/maelstrom/test_workload.ts";
-import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import type { Workload } from "../../../testing/maelstrom/workload.ts";
+import { findWorkload } from "../../../testing/maelstrom/workloads.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { classifySplit } from "../../runner/splits.ts";
@@ -86,7 +86,7 @@ export function summarizeTest(
 ): Summary {
   const { workload, nodeIds } = options;
   const { command, seed = options.seed, challenge, strict } = grading;
-  const testWorkload = WORKLOADS[workload]?.create(options);
+  const testWorkload = findWorkload(workload)?.create(options);
   const hasStableLatencies = testWorkload?.hasStableLatencies ?? false;
   const figures = computeFigures(result, { hasStableLatencies });
   const isValid = result.outcome === "valid";
@@ -161,7 +161,7 @@ function gradeLimits(
 function findWeaknesses(
   result: TestResult,
   options: TestOptions,
-  workload: TestWorkload | undefined,
+  workload: Workload | undefined,
 ): Pick<
   Summary,
   "gap" | "errorReplies" | "missingReplies" | "slowReplies" | "lacksSplit"

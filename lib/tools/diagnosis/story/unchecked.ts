@@ -1,6 +1,6 @@
 /** Lists the kinds of bugs that a valid run can't rule out. */
-import type { Unchecked } from "../../../testing/maelstrom/test_workload.ts";
-import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import type { Unchecked } from "../../../testing/maelstrom/built_in.ts";
+import { findWorkload } from "../../../testing/maelstrom/workloads.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { listChecks } from "../../runner/result.ts";
 import { addedArguments } from "../../runner/samples/words.ts";
@@ -51,7 +51,7 @@ export function uncheckedNotes(ended: EndedRun): Note[] {
 function listUncheckedRequirements(
   { result, options }: EndedRun,
 ): Unchecked | undefined {
-  const workload = WORKLOADS[options.workload]?.create(options);
+  const workload = findWorkload(options.workload)?.create(options);
   const unchecked = workload?.listUnchecked?.(listChecks(result));
   if (unchecked === undefined) return undefined;
   const added = addedArguments(result.samples ?? []);

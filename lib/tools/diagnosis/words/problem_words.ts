@@ -9,7 +9,7 @@ import type {
 } from "../../../testing/checkers/history.ts";
 import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
 import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/causes/phrases.ts";
-import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import { findWorkload } from "../../../testing/maelstrom/workloads.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { plural } from "../../../util/plural.ts";
@@ -58,10 +58,10 @@ export function describeRun(
     return summary.stuck ? { ...words, contrast: undefined } : words;
   }
   // The simulator has workloads that programs don't have.
-  const workload = WORKLOADS[options.workload]?.create(options);
+  const workload = findWorkload(options.workload)?.create(options);
   const claim = shownText(
     summary.gap,
-    workload?.summary(result.history, listChecks(result), result.hints) ||
+    workload?.summary?.(result.history, listChecks(result), result.hints) ||
       "no check has failed",
   );
   const headline = summary.passed ? claim : shortfallText(summary);

@@ -3,7 +3,7 @@
  * such as "do lost messages leave memory behind?". For each question, a cluster
  * repeats one round, which is a short sequence of phases.
  */
-import type { LeakLoad } from "../../../testing/maelstrom/test_workload.ts";
+import type { LeakLoad } from "../../../testing/maelstrom/workload.ts";
 import {
   isAboutReplies,
   type Question,

@@ -2,7 +2,7 @@
  * Checks the history of a running test, to learn when its failure is certain.
  */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import type { TestWorkload } from "../../../testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../../testing/maelstrom/workload.ts";
 import type { TestTime } from "../../process/machine.ts";
 import { isCertainFailure } from "../conclusion.ts";
 import type { Rejection } from "../network.ts";
@@ -21,7 +21,7 @@ const CHECKED_SHARE = 0.75;
 /** The parts of a running test that the checks read. */
 export interface RunningTest {
   time: TestTime;
-  workload: TestWorkload;
+  workload: Workload;
   history: readonly HistoryEntry[];
   rejections: readonly Rejection[];
   /** Returns the number of messages so far. */
@@ -67,11 +67,11 @@ function chooseChecker(
   test: RunningTest,
 ): Checker | undefined {
   const { workload, history } = test;
-  // A check of the final reads proves nothing before the end. Such a test can
-  // fail early only if it demands total availability.
-  const needsWholeRun = workload.checksOnlyFinalReads &&
-    options.availability !== 1;
-  if (needsWholeRun) return undefined;
+  if (workload.needsWholeHistory) {
+    // Only the demand for total availability can fail early, and its check is cheap.
+    const mayFail = options.availability === 1;
+    return mayFail ? createLocalChecker(options, test) : undefined;
+  }
   // In real time, checks need another thread, or they would delay messages. But
   // a peer that the workload simulates keeps its records in this thread.
   const isVirtual = options.pace !== undefined;

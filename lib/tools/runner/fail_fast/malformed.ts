@@ -4,7 +4,7 @@ import type {
   Finding,
   HistoryEntry,
 } from "../../../testing/checkers/history.ts";
-import type { TestWorkload } from "../../../testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../../testing/maelstrom/workload.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { isNonEmpty, lastItem } from "../../../util/non_empty.ts";
 import type { Rejection } from "../network.ts";
@@ -20,7 +20,7 @@ const ENOUGH = { replies: 20, ms: 1000 };
  * finding gives no verdict, because one later success would satisfy Maelstrom.
  */
 export function findAlwaysMalformed(
-  { optionalRequestTypes = [] }: TestWorkload,
+  { optionalRequestTypes = [] }: Workload,
   history: readonly HistoryEntry[],
   rejections: readonly Rejection[],
 ): Finding | undefined {

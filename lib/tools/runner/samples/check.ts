@@ -2,7 +2,7 @@
  * Decides whether a program passes a sample: a fixed input with the lines that
  * the program must print for it.
  */
-import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
+import type { Sample } from "../../../testing/maelstrom/built_in.ts";
 import { isObject } from "../../../util/is_object.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { canonical } from "../../../util/canonical.ts";

@@ -3,7 +3,7 @@
  * lines. Samples leave out replies that vary. So if a request has no reply
  * among the expected lines, those lines are only the start of the output.
  */
-import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
+import type { Sample } from "../../../testing/maelstrom/built_in.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { ErrorCode } from "../../../util/errors.ts";
 import { isSameList } from "../../../util/is_same_list.ts";

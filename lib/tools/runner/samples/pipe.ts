@@ -2,7 +2,7 @@
  * Pipes the input of a sample (a fixed input with its expected output) into a
  * new process, as `program < input` does, and collects the process's output.
  */
-import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
+import type { Sample } from "../../../testing/maelstrom/built_in.ts";
 import { IN_REAL_TIME } from "../../process/guest.ts";
 import {
   type Machine,

@@ -4,7 +4,7 @@
  */
 import { type Problem, toFindings } from "../../../testing/checkers/finding.ts";
 import type { Finding } from "../../../testing/checkers/history.ts";
-import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
+import type { Sample } from "../../../testing/maelstrom/built_in.ts";
 import type { TestOptions } from "../options.ts";
 import { logFileIn, type ProcessesContext } from "../processes.ts";
 import {

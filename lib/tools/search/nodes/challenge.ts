@@ -1,5 +1,6 @@
 /**
- * Plans simulations that mirror a challenge, with its nodes, faults and checks.
+ * Plans simulations that mirror a challenge, with its nodes, faults and checks. The
+ * exercise of a workload's file counts as a challenge here.
  */
 import type {
   Finding,
@@ -14,6 +15,7 @@ import {
   Random,
   type SimulationOptions,
 } from "../../../testing/sim/mod.ts";
+import { trusted } from "../../../util/trusted.ts";
 import { scenarioNamed } from "./scenario_named.ts";
 import { type Demands, judgedFindings } from "../judge.ts";
 
@@ -71,29 +73,33 @@ export function challengeOptions(
     network: { latency: test.latency.meanMs > 0 ? test.latency : jitter },
     topology: test.topology,
     faults: kinds.filter(() => random.chance(FAULT_CHANCE)),
-    workload: withMaelstromChecks(checked, demands),
+    workload: () => withChecksOfPrograms(checked, demands),
   };
 }
 
-/**
- * Returns a workload with the simulator's requests and Maelstrom's checks. It
- * leaves out the simulator's probes of node state, which Maelstrom lacks.
- */
-function withMaelstromChecks(test: TestOptions, demands: Demands): Workload {
+/** Returns the workload of a run, with the checks that a search of a program makes. */
+function withChecksOfPrograms(test: TestOptions, demands: Demands): Workload {
+  const checker = createWorkload(test.workload, test);
   const {
-    probe: _probe,
     checkStored: _checkStored,
     checkForHints: _checkForHints,
-    final,
     ...requests
-  } = scenarioNamed(test.workload).workload;
-  const hasFinal = createWorkload(test.workload, test).final !== undefined;
+  } = checker.endsLikeMaelstrom ? toMaelstromRequests(test, checker) : checker;
   const check = (history: readonly HistoryEntry[]): Finding[] => {
-    const checker = createWorkload(test.workload, test);
     const findings = checkHistory(checker, history, test.availability);
     const hints = demands.strict ? findHints(checker, history) : [];
     return judgedFindings({ history, findings, hints }, demands);
   };
-  const workload = { ...requests, repeatsFinal: true, check };
-  return hasFinal && final ? { ...workload, final } : workload;
+  // A user's workload makes its own copies.
+  return trusted({ ...requests, repeatsFinal: true, check });
+}
+
+/**
+ * Returns the simulator's form of a built-in workload, without the probes and the final
+ * requests that Maelstrom lacks.
+ */
+function toMaelstromRequests(test: TestOptions, checker: Workload): Workload {
+  const { probe: _probe, final, ...requests } =
+    scenarioNamed(test.workload).workload;
+  return checker.final && final ? { ...requests, final } : requests;
 }

@@ -9,7 +9,7 @@ import {
   isElectionSeed,
   MIN_ELECTION_NODES,
 } from "../../../testing/elections/draw_plan.ts";
-import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import { findWorkload } from "../../../testing/maelstrom/workloads.ts";
 import {
   forceElections,
   type HistoryEntry,
@@ -62,7 +62,7 @@ export async function withElections(
   choices: Choices,
   trialClass: NodeClass,
 ): Promise<Planned> {
-  const operations = WORKLOADS[usual.workload]?.keyOperations;
+  const operations = findWorkload(usual.workload)?.keyOperations;
   if (operations === undefined || !mayForceElections(choices)) return usual;
   const { hasPeerMessages, servedAtMs = 0 } = await playTrial(
     usual,

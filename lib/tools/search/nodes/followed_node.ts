@@ -13,7 +13,7 @@ import type {
 } from "../../../core/node/options.ts";
 import type { Handler, SendBody } from "../../../core/node/handler.ts";
 import type { Body } from "../../../core/rpc/message.ts";
-import { ownCalls } from "./own_frames.ts";
+import { ownCalls } from "../../modules/own_frames.ts";
 
 /** The number of messages and timers between two heartbeats. */
 const STEPS_PER_BEAT = 1000;

@@ -15,7 +15,7 @@ import {
   type Stack,
 } from "../../languages/shared/observer.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
-import { ownCalls } from "./own_frames.ts";
+import { ownCalls } from "../../modules/own_frames.ts";
 
 type NodeClass = new (options?: NodeOptions) => AnyNode;
 

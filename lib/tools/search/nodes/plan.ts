@@ -26,6 +26,7 @@ import {
 } from "../../../testing/sim/scenarios/scenarios.ts";
 import { errorMessage } from "../../../util/describe_error.ts";
 import { trusted } from "../../../util/trusted.ts";
+import { loadWorkloadFile } from "../../modules/workload_file.ts";
 import type { Demands } from "../judge.ts";
 import { type ChallengeChoices, challengeOptions } from "./challenge.ts";
 import {
@@ -60,7 +61,7 @@ const WORKLOAD_ADVICE =
 export interface Choices {
   seed: number;
   workload?: string | undefined;
-  /** The challenge. It replaces most of the seed's choices. */
+  /** The challenge, or the exercise of a workload's file. It replaces most of the seed's choices. */
   challenge?: ChallengeChoices | undefined;
   /** The demands on the runs of a challenge. */
   demands?: Demands;
@@ -165,6 +166,8 @@ export async function plan(choices: Choices): Promise<Planned> {
     return { ...planned, options: await withRoomForRaft(planned.options) };
   }
   if (!node) throw new Error("A challenge needs the module of a node");
+  const { workloadFile } = choices.challenge.test;
+  if (workloadFile) await loadWorkloadFile(workloadFile);
   return planChallenge(choices, choices.challenge, node);
 }
 
@@ -270,6 +273,10 @@ function planChallenge(
     onlyFaults: choices.onlyFaults,
     onlyOperations: choices.onlyOperations,
   };
+  // A user's check may assume the exercise's nodes, so shrinking must keep them all.
+  if (challenge.test.workloadFile) {
+    options.needs = choices.nodes ?? defaults.nodes;
+  }
   if (faults.includes(LOW_LIMIT)) {
     options.nodeOptions = { maxPending: LOW_MAX_PENDING };
   }

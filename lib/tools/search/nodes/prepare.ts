@@ -1,6 +1,6 @@
 /** Makes a user's module ready for the workers. */
-import { moduleUrl } from "../../../util/installation.ts";
 import { errorMessage } from "../../../util/describe_error.ts";
+import { toLoadableUrl } from "../../modules/loadable_url.ts";
 import { WorkerError } from "../watched_worker.ts";
 import type { Workers } from "../workers.ts";
 import { toModuleUrl } from "./load.ts";
@@ -25,7 +25,10 @@ export async function prepareNode(
   try {
     const choices = {
       ...given,
-      nodeUrl: await translateIfNeeded(node, cleanUps),
+      nodeUrl: await toLoadableUrl(
+        toModuleUrl(node),
+        (remove) => cleanUps.push(remove),
+      ),
     };
     await workers.use((worker) => worker.ask({ task: "load", choices }));
     return choices;
@@ -42,28 +45,4 @@ function describeLoadError(node: string, error: unknown): string {
     return `${node}: while it was being loaded, ${message}`;
   }
   return `${node}: ${message}`;
-}
-
-/**
- * Returns a URL from which this runtime can load the module. Deno loads
- * TypeScript itself. Node.js and the compiled binary need a translated copy.
- */
-async function translateIfNeeded(
-  node: string,
-  cleanUps: (() => void)[],
-): Promise<string> {
-  const url = toModuleUrl(node);
-  const { Deno: deno } = globalThis as {
-    Deno?: { build: { standalone: boolean } };
-  };
-  const loadsTypeScript = deno?.build.standalone === false;
-  if (loadsTypeScript) return url;
-  // The specifier is computed, or Deno would download the package that strips
-  // types although it never needs it.
-  const { Translation }: typeof import("./translate.ts") = await import(
-    moduleUrl("tools/search/nodes/translate")
-  );
-  const translation = new Translation();
-  cleanUps.push(() => translation.remove());
-  return translation.translate(url);
 }

@@ -5,7 +5,7 @@ import type { LogLine } from "../../diagnosis/words/log_lines.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
 import { LoggedMistakes } from "../../runner/logged_mistakes.ts";
 import type { SimulationObserver } from "./observer.ts";
-import { ownFrames, ownPlace } from "./own_frames.ts";
+import { ownFrames, ownPlace } from "../../modules/own_frames.ts";
 
 /**
  * The maximum number of lines of the trace, and of the log, that are kept to

@@ -4,9 +4,9 @@
  */
 import { joinParent } from "../../process/worker_thread.ts";
 import { guardConsole } from "../../report/terminal/safe_console.ts";
-import { type Answer, WorkerError } from "../watched_worker.ts";
+import { type Answer, toFailedAnswer } from "../watched_worker.ts";
 import { forbidProcess } from "./forbid_process.ts";
-import { errorText } from "./own_frames.ts";
+import { errorText } from "../../modules/own_frames.ts";
 import { runTask } from "./run_task.ts";
 import type { Task } from "./tasks.ts";
 
@@ -17,11 +17,7 @@ const send = joinParent<Task, Answer>(async (task) => {
     await processGuarded;
     send({ done: await runTask(task, send) });
   } catch (error) {
-    send(
-      error instanceof WorkerError
-        ? { failed: error.kind, text: error.message }
-        : { failed: "error", text: errorText(error) },
-    );
+    send(toFailedAnswer(error, errorText));
   }
 });
 

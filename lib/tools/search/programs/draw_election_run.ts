@@ -5,7 +5,7 @@ import {
   isElectionSeed,
   MIN_ELECTION_NODES,
 } from "../../../testing/elections/draw_plan.ts";
-import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import { findWorkload } from "../../../testing/maelstrom/workloads.ts";
 import { Random } from "../../../util/random.ts";
 import { drawFaults, type RunSpace, type ScriptedRun } from "./draw_run.ts";
 
@@ -20,7 +20,7 @@ export function mayForceElections(
   seed: number,
 ): boolean {
   return !lacksElections && isElectionSeed(seed) &&
-    WORKLOADS[test.workload]?.keyOperations !== undefined &&
+    findWorkload(test.workload)?.keyOperations !== undefined &&
     test.nodeIds.length >= MIN_ELECTION_NODES;
 }
 

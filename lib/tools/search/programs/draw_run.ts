@@ -3,7 +3,7 @@
  * and its pace. The pace has `busyMs`, the scale of the virtual time that a
  * node takes for each step.
  */
-import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import { findWorkload } from "../../../testing/maelstrom/workloads.ts";
 import { AIMED_PHASE_MS } from "../../../testing/maelstrom/workloads/callback_target.ts";
 import type { ExperimentPlan } from "../../process/lock_experiment.ts";
 import type { Pace } from "../../process/machine.ts";
@@ -200,7 +200,7 @@ function withScript(
   { lacksPauses }: RunSpace,
 ): ScriptedRun {
   // A workload that refuses faults checks deadlines, which stalls would break.
-  const refused = WORKLOADS[options.workload]?.refused ?? [];
+  const refused = findWorkload(options.workload)?.refused ?? [];
   const mayStall = stallShare > 0 && !refused.includes("nemesis");
   const stalls = mayStall && !lacksPauses
     ? drawStalls(options, requests, stallShare)

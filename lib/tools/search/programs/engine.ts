@@ -3,6 +3,7 @@
  * time. A seed determines a whole run, and a cut keeps only a part of that run.
  */
 import { sizeText } from "../../diagnosis/words/remarks.ts";
+import { WorkloadError } from "../../modules/workload_error.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { SCRIPT_FAULTS } from "../../runner/script.ts";
 import {
@@ -182,8 +183,10 @@ export class ProgramEngine implements Engine {
     });
     return await findSwitch(failing, experiments, this.#buildWithLines).catch(
       (error) => {
-        // An experiment that stalls is no reason to lose the failure.
-        if (error instanceof WorkerError) return undefined;
+        // An experiment that stalls, or upsets the workload, is no reason to lose the failure.
+        if (error instanceof WorkerError || error instanceof WorkloadError) {
+          return undefined;
+        }
         throw error;
       },
     );
@@ -204,15 +207,17 @@ export class ProgramEngine implements Engine {
 }
 
 /**
- * Resolves to `undefined` if a run is dropped, stalls or is interrupted. None of
- * these is a reason to lose the failure that is being shrunk.
+ * Resolves to `undefined` if a run is dropped, stalls, is interrupted, or is too small
+ * for the user's workload. None of these is a reason to lose the failure that is
+ * being shrunk.
  */
-function unlessAbandoned(
+export function unlessAbandoned(
   playing: Promise<ProgramRun>,
   signal: AbortSignal,
 ): Promise<ProgramRun | undefined> {
   return unlessDropped(playing).catch((error) => {
     if (isStall(error) || signal.aborted) return undefined;
+    if (error instanceof WorkloadError) return undefined;
     throw error;
   });
 }

@@ -150,8 +150,10 @@ class RunShrinker {
   }
 
   /** Removes nodes, requests or faults. Returns whether it could. */
-  removeSome(part: Part): Promise<boolean> {
-    return reduceList(
+  async removeSome(part: Part): Promise<boolean> {
+    // A user's check may assume the exercise's nodes, and so fail falsely with fewer.
+    if (part === "nodes" && this.#run.workloadFile) return false;
+    return await reduceList(
       this.listKept(part),
       (rests) => this.tryInOrder(rests.map((rest) => ({ [part]: rest }))),
       this.#context.isOver,

@@ -58,7 +58,7 @@ export async function warmUp(space: RunSpace, play: Play): Promise<WarmUp> {
     if (failure !== undefined) {
       return { ...measure(history), hasPeerMessages, failure };
     }
-    history = result.history.filter(({ final }) => !final);
+    history = result.history.filter(({ final, probe }) => !final && !probe);
     // After wrong output, a node is ignored, so a longer run wouldn't help.
     const isIgnored = result.rejections.length > 0;
     const servesAllTypes = groupByType(history)

@@ -1,9 +1,10 @@
 /** The worker of `gyre sim --bin`: plays runs, one after the other. */
+import { loadWorkloadFile } from "../../modules/workload_file.ts";
 import { LockExperiment } from "../../process/lock_experiment.ts";
 import { openMachine } from "../../process/open_machine.ts";
 import { unexpectedText } from "../../report/terminal/unexpected_error.ts";
 import { playRun } from "./play_run.ts";
-import type { Answer } from "../watched_worker.ts";
+import { type Answer, toFailedAnswer } from "../watched_worker.ts";
 import { joinParent } from "../../process/worker_thread.ts";
 import { packForParent, type Task } from "./tasks.ts";
 
@@ -15,6 +16,7 @@ let lastHeartbeatMs = 0;
 const send = joinParent<Task, Answer>(async (task) => {
   const { run, demands, core, folder, stallMs } = task;
   try {
+    if (run.workloadFile) await loadWorkloadFile(run.workloadFile);
     const experiment = run.experiment
       ? new LockExperiment(run.experiment)
       : undefined;
@@ -23,7 +25,7 @@ const send = joinParent<Task, Answer>(async (task) => {
     const record = played.record ?? experiment?.record;
     send({ done: packForParent({ ...played, record }) });
   } catch (error) {
-    send({ failed: "error", text: unexpectedText(error) });
+    send(toFailedAnswer(error, unexpectedText));
   }
 });
 

@@ -22,7 +22,11 @@ import { breaksCheck, failureKind, judged } from "../judge.ts";
 import { failsInSameWay } from "../same_failure.ts";
 import { cutRun, listKeptParts } from "../programs/cut_run.ts";
 import type { RunSpace } from "../programs/draw_run.ts";
-import { cutFlags, withoutStaleNumbers } from "../programs/engine.ts";
+import {
+  cutFlags,
+  unlessAbandoned,
+  withoutStaleNumbers,
+} from "../programs/engine.ts";
 import { Experiments } from "../programs/experiments.ts";
 import { findSwitch } from "../programs/find_switch.ts";
 import { RunSource } from "../programs/run_source.ts";
@@ -144,7 +148,7 @@ export class RealTimeEngine implements Engine {
       isOver,
       attempt: async (cut, isWanted) => {
         const playing = this.#play({ seed, cut, demands }, isWanted, ATTEMPT);
-        const run = await unlessDropped(playing);
+        const run = await unlessAbandoned(playing, signal);
         return run && isAlike(run) ? run : undefined;
       },
       onAttempt(cut) {

@@ -103,8 +103,11 @@ function drawCut(run: ScriptedRun, best: ProgramRun, random: Random): Cut {
   return {
     waitMs: best.cut.waitMs,
     requests: kept,
-    // With fewer nodes, an election run would hardly ever have elections.
-    nodes: run.forcesElections ? nodes : nodes.filter(keepsNode),
+    // With fewer nodes, an election run would hardly ever have elections, and a
+    // user's check could fail falsely.
+    nodes: run.forcesElections || run.workloadFile
+      ? nodes
+      : nodes.filter(keepsNode),
     faults: faults.filter(() => random.chance(faultShare)),
     maxGapMs: random.chance(CHANCES.newMaxGap)
       ? random.pick(MAX_GAPS_MS)

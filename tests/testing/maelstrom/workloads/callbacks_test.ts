@@ -107,7 +107,7 @@ Deno.test("callbacks workload: the verdict counts the RPCs", () => {
   const test = create("callbacks");
   assertEquals(passTexts(test.check([])), ["callbacks: 0 RPCs"]);
   assertEquals(
-    test.summary(historyOf([{ f: "fire" }, { f: "pending" }])),
+    test.summary!(historyOf([{ f: "fire" }, { f: "pending" }])),
     "both sample cases match, the counts were right for 1 RPC, and the count after the last deadline was 0",
   );
 });
@@ -129,7 +129,7 @@ Deno.test("callbacks workload: a wrong number is a hint, unless replies are aime
 Deno.test("callbacks workload: a pass claims the calls only if it has checked them", () => {
   const workload = create("callbacks");
   const claimsCalls = (...checks: string[]) => [
-    workload.summary([], new Set(checks)).includes("as many calls"),
+    workload.summary!([], new Set(checks)).includes("as many calls"),
     !workload.listUnchecked!(new Set(checks)).major.join().includes("called"),
   ];
   assertEquals(claimsCalls("reported-number"), [false, false]);

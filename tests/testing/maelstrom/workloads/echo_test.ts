@@ -28,13 +28,13 @@ Deno.test("echo workload: only a simulation excuses the error of a malformed req
 Deno.test("echo workload: the summary counts the replies", () => {
   const echo = { f: "echo" };
   assertEquals(
-    echoTest().summary(
+    echoTest().summary!(
       historyOf([echo, { ...echo, final: true }, { ...echo, status: "info" }]),
     ),
     "the reply is correct",
   );
   assertEquals(
-    echoTest().summary(historyOf([echo, echo])),
+    echoTest().summary!(historyOf([echo, echo])),
     "all 2 replies are correct",
   );
 });

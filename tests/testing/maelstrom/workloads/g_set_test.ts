@@ -75,11 +75,11 @@ Deno.test("set workloads: reads without any element decide nothing", () => {
 Deno.test("set workloads: the summary names the nodes, and counts the additions", () => {
   const steps = [add(1), add(2), read(), final(1, 2)];
   assertEquals(
-    create("g-set").summary(historyOf(steps)),
+    create("g-set").summary!(historyOf(steps)),
     "the other node has all 2 elements",
   );
   assertEquals(
-    create("broadcast").summary(
+    create("broadcast").summary!(
       historyOf([...steps, { ...final(1, 2), node: "n1" }]),
     ),
     "all 2 nodes have all 2 messages",

@@ -1,7 +1,7 @@
 /** The clients of the workload `kafka` in `gyre test`. */
 import { assertEquals } from "@std/assert";
 import type { Operation } from "../../../../lib/testing/checkers/history.ts";
-import type { TestWorkload } from "../../../../lib/testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../../../lib/testing/maelstrom/workload.ts";
 import {
   commit,
   FINAL,
@@ -14,14 +14,14 @@ import { client, create, draws } from "../../../support/maelstrom/workloads.ts";
 import { historyOf, type Step } from "../../../support/checkers/history.ts";
 
 /** Completes operations of c1, and returns their follow-ups. */
-function complete(test: TestWorkload, ...steps: Step[]): unknown[] {
+function complete(test: Workload, ...steps: Step[]): unknown[] {
   return historyOf(steps).flatMap((entry) =>
     test.followUp?.(entry, client("c1"))
   );
 }
 
 /** Generates a poll of c1. The draws are for a crash's interval, an assignment, and a poll. */
-function nextPoll(test: TestWorkload, ...history: Step[]): Operation {
+function nextPoll(test: Workload, ...history: Step[]): Operation {
   return test.generate(draws(0.5, 0.02, 0.49), 0, [], client("c1", ...history));
 }
 

@@ -108,5 +108,5 @@ Deno.test("kafka workload: evidence and the summary count the acknowledged sends
   const history = historyOf([poll(0, []), send("a", 0)]);
   assertEquals(test.missingEvidence?.(history.slice(0, 1)), "no-write");
   assertEquals(test.missingEvidence?.(history), undefined);
-  assertEquals(test.summary(history), "polls returned all 1 message in order");
+  assertEquals(test.summary!(history), "polls returned all 1 message in order");
 });

@@ -64,14 +64,14 @@ Deno.test("lin-kv workload: writes alone prove nothing, and a wrong null is only
   assertEquals(test.missingEvidence?.(history.slice(0, 1)), "no-read");
   assertEquals(test.missingEvidence?.(history), undefined);
   assertEquals(
-    test.summary(history),
+    test.summary!(history),
     "the history of 2 operations is linearizable",
   );
   assertNoProblems(test.check(history));
   const hints = test.checkForHints?.(history);
   assertEquals(hints?.[0]?.outcome, "fail");
   assertEquals(
-    test.summary(history, undefined, hints),
+    test.summary!(history, undefined, hints),
     "Maelstrom's checker accepts the history of 2 operations",
   );
 });

@@ -57,11 +57,11 @@ Deno.test("counter workloads: evidence needs an acknowledged addition other than
 Deno.test("counter workloads: the summary gives the sum only if it is certain", () => {
   const steps = [add(1), add(2), final(3)];
   assertEquals(
-    test.summary(historyOf(steps)),
+    test.summary!(historyOf(steps)),
     "the node returned the sum of all 2 additions, 3",
   );
   assertEquals(
-    test.summary(historyOf([{ ...add(1), status: "info" }, ...steps])),
+    test.summary!(historyOf([{ ...add(1), status: "info" }, ...steps])),
     "the node returned a sum that fits the 2 acknowledged additions; 1 more may or may not have happened",
   );
 });

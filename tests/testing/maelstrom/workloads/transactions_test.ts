@@ -49,7 +49,7 @@ Deno.test("transaction workloads: the summary names all models", () => {
     consistencyModels: ["read-atomic", "prefix"],
   });
   assertEquals(
-    test.summary(historyOf([txn([])])),
+    test.summary!(historyOf([txn([])])),
     "the history of 1 transaction is read-atomic, prefix",
   );
 });

@@ -11,5 +11,5 @@ Deno.test("unique-ids workload: it takes two ids to prove anything", () => {
   assertEquals(test.missingEvidence?.(historyOf([operation])), "one-id");
   const two = historyOf([operation, operation]);
   assertEquals(test.missingEvidence?.(two), undefined);
-  assertEquals(test.summary(two), "all 2 ids are different");
+  assertEquals(test.summary!(two), "all 2 ids are different");
 });

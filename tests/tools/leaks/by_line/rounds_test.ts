@@ -1,6 +1,6 @@
 /** The requests and faults of each question, and the check of late replies. */
 import { assertEquals } from "@std/assert";
-import type { LeakLoad } from "../../../../lib/testing/maelstrom/test_workload.ts";
+import type { LeakLoad } from "../../../../lib/testing/maelstrom/workload.ts";
 import {
   checkLateReplies,
   findDoubt,

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import type { HistoryEntry } from "../../../../lib/testing/checkers/history.ts";
-import type { TestWorkload } from "../../../../lib/testing/maelstrom/test_workload.ts";
+import type { Workload } from "../../../../lib/testing/maelstrom/workload.ts";
 import { VirtualTime } from "../../../../lib/tools/process/virtual_time.ts";
 import { createEarlyChecks } from "../../../../lib/tools/runner/fail_fast/early_checks.ts";
 import { findAlwaysMalformed } from "../../../../lib/tools/runner/fail_fast/malformed.ts";
@@ -16,7 +16,7 @@ import {
 
 /** Returns the times of the checks of two operations, if the nodes send one message in 100 ms. */
 async function checkTimes(
-  changes: Partial<TestWorkload>,
+  changes: Partial<Workload>,
   availability?: number,
 ) {
   const time = new VirtualTime();
@@ -29,7 +29,7 @@ async function checkTimes(
   });
   createEarlyChecks(options, {
     time,
-    workload: { check, ...changes } as TestWorkload,
+    workload: { check, ...changes } as Workload,
     history: historyOf({ invokedAt: 200 }, {}),
     rejections: [],
     messageCount: () => time.nowUs() / 100_000,
@@ -45,8 +45,8 @@ Deno.test("an early check waits for enough messages, and none follows three quar
 });
 
 Deno.test("a workload that checks only final reads gets early checks only for total availability", async () => {
-  assertEquals(await checkTimes({ checksOnlyFinalReads: true }), []);
-  assertEquals((await checkTimes({ checksOnlyFinalReads: true }, 1)).length, 4);
+  assertEquals(await checkTimes({ needsWholeHistory: true }), []);
+  assertEquals((await checkTimes({ needsWholeHistory: true }, 1)).length, 4);
 });
 
 Deno.test("a type is always malformed after 20 replies and a second without a success", () => {
@@ -61,7 +61,7 @@ Deno.test("a type is always malformed after 20 replies and a second without a su
     },
   ) =>
     findAlwaysMalformed(
-      { optionalRequestTypes: optional } as unknown as TestWorkload,
+      { optionalRequestTypes: optional } as unknown as Workload,
       historyOf({ f: "add" }, { ...REFUSED, invokedAt: 5 }, {
         ...REFUSED,
         invokedAt: 5 + ms,

@@ -7,7 +7,7 @@ import {
   errorText,
   ownFrames,
   ownPlace,
-} from "../../../../lib/tools/search/nodes/own_frames.ts";
+} from "../../../../lib/tools/modules/own_frames.ts";
 import {
   type Choices,
   plan,

@@ -1,6 +1,6 @@
 /**
- * The workload interface of `gyre test`, and helpers that its implementations
- * share.
+ * The parts of a workload that only built-in workloads need: to behave like
+ * Maelstrom, to test the callback exercise, and to describe their results.
  */
 import type { CallbackEvent } from "../checkers/callback_events.ts";
 import type { ConsistencyModel } from "../checkers/consistency.ts";
@@ -8,7 +8,6 @@ import type { Finding, HistoryEntry, Operation } from "../checkers/history.ts";
 import { finalReads } from "../checkers/reads.ts";
 import type { Message } from "../../core/rpc/message.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
-import type { Workload } from "./workload.ts";
 
 /**
  * Options that change which operations are generated, and how they are checked.
@@ -89,30 +88,6 @@ export interface SimulatedPeer {
 }
 
 /**
- * The requests with which `gyre leaks` looks for memory that a node never
- * frees.
- */
-export interface LeakLoad {
-  /** Returns an operation that gives a node something new to tell its peers. */
-  createUpdate(index: number): Operation;
-  /**
-   * Whether repeating an operation from `createUpdate` changes nothing, so that
-   * it may be sent to all nodes.
-   */
-  isIdempotent?: boolean;
-  /**
-   * Operations that don't make a correct node's state grow. The client cycles
-   * through them for the rest of the run.
-   */
-  repeated: readonly Operation[];
-  /**
-   * The time within which a node must remove the callback of an unanswered RPC,
-   * in ms.
-   */
-  maxCallbackLifetimeMs?: number;
-}
-
-/**
  * The reason why a valid history proves little.
  * - `no-write`: no acknowledged request changed anything.
  * - `no-read`: no request returned a value that another request wrote.
@@ -135,16 +110,22 @@ export type EvidenceStep =
   | { node: string; create(index: number): Operation };
 
 /**
- * The workload of a single test run. Unlike a plain `Workload`, it may be
- * stateful.
+ * The members of a `Workload` that are not public. The simulator ignores them.
+ *
+ * @ignore
  */
-export interface TestWorkload extends Workload {
+export interface BuiltInMembers {
   /**
-   * Whether a client is reused after an unsuccessful operation. If not, a new
-   * client sends the next request, and messages to the old client are
-   * undeliverable.
+   * Whether a test ends as in Maelstrom. It then has no probes, all clients send
+   * the final operations at once, and a pass needs none of those to succeed.
    */
-  keepsClient(entry: HistoryEntry): boolean;
+  endsLikeMaelstrom?: boolean;
+  /**
+   * Replaces `keepsClients`. Returns whether a client is reused after an
+   * unsuccessful operation. If not, a new client sends the next request, and
+   * messages to the old client are undeliverable.
+   */
+  isClientReusedAfter?(entry: HistoryEntry): boolean;
   /**
    * Whether a random idle client sends the next request. By default, clients
    * take turns.
@@ -155,8 +136,8 @@ export interface TestWorkload extends Workload {
    * history. A provisional failure must not stop the test early.
    */
   isProvisional?(finding: Finding, history: readonly HistoryEntry[]): boolean;
-  /** Whether `check` can prove nothing before the final requests. */
-  checksOnlyFinalReads?: boolean;
+  /** Whether `check` proves nothing about a test that has not reached its end. */
+  needsWholeHistory?: boolean;
   /**
    * The cost of `check` per operation, where the kafka and transaction checkers
    * cost 1. A cheaper check runs more often during a test.
@@ -171,7 +152,7 @@ export interface TestWorkload extends Workload {
    * @param hints The failures of `checkForHints`, which the summary must
    *   not contradict.
    */
-  summary(
+  summary?(
     history: readonly HistoryEntry[],
     checks?: ReadonlySet<string>,
     hints?: readonly Finding[],
@@ -212,11 +193,6 @@ export interface TestWorkload extends Workload {
   samples?: readonly Sample[];
   /** A node that the test adds to the cluster. */
   peer?: SimulatedPeer;
-  /**
-   * The load for `gyre leaks`. Absent if any request may grow a correct node's
-   * state.
-   */
-  leakLoad?: LeakLoad;
 }
 
 /**

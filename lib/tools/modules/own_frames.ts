@@ -5,9 +5,9 @@
  */
 import process from "node:process";
 import { stripVTControlCharacters } from "node:util";
-import { isOwnFile, pathOf } from "../../languages/shared/own_files.ts";
-import type { Place } from "../../languages/shared/place.ts";
-import { isObject } from "../../../util/is_object.ts";
+import { isOwnFile, pathOf } from "../languages/shared/own_files.ts";
+import type { Place } from "../languages/shared/place.ts";
+import { isObject } from "../../util/is_object.ts";
 
 /** The prefix of the temporary directory with translated modules. */
 export const COPIES = "gyre-sim-";

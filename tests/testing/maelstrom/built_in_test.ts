@@ -1,14 +1,12 @@
 /** The traits in which the workloads of `gyre test` differ. */
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { isSetUpClient } from "../../../lib/testing/maelstrom/clients.ts";
-import {
-  describeFinalReaders,
-  type TestWorkload,
-} from "../../../lib/testing/maelstrom/test_workload.ts";
+import { describeFinalReaders } from "../../../lib/testing/maelstrom/built_in.ts";
 import {
   requireClient,
   resolveWorkload,
   usesClient,
+  type Workload,
 } from "../../../lib/testing/maelstrom/workload.ts";
 import {
   isGyreOnlyWorkload,
@@ -23,7 +21,7 @@ const PRESCRIBED = WORKLOAD_NAMES.filter((name) =>
   !isGyreOnlyWorkload(name) || name === "callbacks"
 );
 
-function namesWith(hasTrait: (workload: TestWorkload) => unknown): string[] {
+function namesWith(hasTrait: (workload: Workload) => unknown): string[] {
   return PRESCRIBED.filter((name) => hasTrait(create(name)));
 }
 
@@ -64,7 +62,7 @@ Deno.test("workloads: each trait belongs to the right workloads", () => {
     "broadcast",
     "g-set",
   ]);
-  assertEquals(namesWith((test) => test.checksOnlyFinalReads), [
+  assertEquals(namesWith((test) => test.needsWholeHistory), [
     "broadcast",
     "g-counter",
     "g-set",
@@ -87,7 +85,9 @@ Deno.test("workloads: each trait belongs to the right workloads", () => {
 Deno.test("workloads: some keep a client only if its operation certainly had no effect", () => {
   function assertKept(step: Step, ...names: string[]): void {
     const keeping = namesWith((test) =>
-      historyOf([step]).every((entry) => test.keepsClient(entry))
+      historyOf([step]).every((entry) =>
+        test.isClientReusedAfter?.(entry) ?? test.keepsClients
+      )
     );
     assertEquals(keeping, ["callbacks", ...KEEP_ALL_CLIENTS, ...names].sort());
   }
@@ -180,7 +180,7 @@ Deno.test("workloads: an operation that is sent again gets new values only for i
 });
 
 Deno.test("workloads: a failure is provisional if later operations can remove it", () => {
-  const provisional = (test: TestWorkload) =>
+  const provisional = (test: Workload) =>
     ["unseen", "unwritten", "G0-realtime"].filter((check) =>
       test.isProvisional?.({ check, outcome: "fail", text: "" }, [])
     );

@@ -1,0 +1,7 @@
+/** The error of a user's workload. It leaves the tested program without a verdict. */
+
+/** A mistake in the file that `-w` names. Its message ends with the user's stack, if there is one. */
+export class WorkloadError extends Error {
+  /** The seed of the run that has shown the mistake, if the user can repeat that run. */
+  seed: number | undefined;
+}

@@ -1,0 +1,110 @@
+/** Loads the workload of a user's file, and registers it beside the built-in ones. */
+import type { Body } from "../../core/rpc/message.ts";
+import { lookUpOperations } from "../../testing/causes/messages/subject.ts";
+import { LEGITIMATE_ERRORS } from "../../testing/checkers/final_errors.ts";
+import type { Finding, HistoryEntry } from "../../testing/checkers/history.ts";
+import {
+  resolveWorkload,
+  type Workload,
+} from "../../testing/maelstrom/workload.ts";
+import { addWorkload } from "../../testing/maelstrom/workloads.ts";
+import { checkWorkload } from "../../testing/sim/check_options.ts";
+import { isolateWorkload } from "../../testing/sim/isolate_workload.ts";
+import {
+  parseExact,
+  parseUnsafeInteger,
+  stringifyExact,
+} from "../../util/exact_json.ts";
+import { requireSync } from "../../util/require_sync.ts";
+import { createGuard } from "./guarded_call.ts";
+import { errorText } from "./own_frames.ts";
+import { WorkloadError } from "./workload_error.ts";
+import { checkMembers } from "./workload_types.ts";
+
+/** A file that exports a workload. It is plain data, so that each thread can load it. */
+export interface WorkloadFile {
+  /** The path, as the user has typed it. */
+  path: string;
+  /** The workload's name: that of the file, whose extension tells it from a built-in one. */
+  name: string;
+  /** The URL from which this runtime can load the module. */
+  url: string;
+  /** The longest time that one check may take, in ms. */
+  checkLimitMs: number;
+}
+
+/**
+ * Imports a file, and registers its workload under the file's name. A thread must call this
+ * before it plays a run.
+ *
+ * @returns The module's exports.
+ * @throws {WorkloadError} The module can't be loaded, or exports no workload.
+ */
+export async function loadWorkloadFile(
+  file: WorkloadFile,
+): Promise<Readonly<Record<string, unknown>>> {
+  const module = await import(file.url).catch((error) => {
+    throw new WorkloadError(`it can't be loaded: ${errorText(error)}`);
+  });
+  if (module.workload === undefined) {
+    throw new WorkloadError(
+      "it exports no 'workload': write export const workload = { generate, request, check }",
+    );
+  }
+  const create = () => adopt(module.workload, file);
+  create(); // reports a missing member before any program is built
+  addWorkload(file.name, {
+    create,
+    isGyreOnly: true,
+    expectedErrors: LEGITIMATE_ERRORS,
+  });
+  return module;
+}
+
+/** Creates the workload of one run, with guards around its methods. */
+function adopt(
+  exported: Workload | (() => Workload),
+  { checkLimitMs }: WorkloadFile,
+): Workload {
+  const guard = createGuard(checkLimitMs);
+  const workload = guard("workload", () => {
+    const created = requireSync(resolveWorkload(exported), "workload");
+    checkWorkload(created);
+    checkMembers(created);
+    return isolateWorkload(created, guard);
+  });
+  const { check, checkForHints, result } = workload;
+  return {
+    ...workload,
+    // A program may rightly answer after a long partition.
+    keepsClients: workload.keepsClients ?? true,
+    // The probes of a program begin when all faults have ended.
+    needsAllNodes: workload.needsAllNodes ?? true,
+    // Nothing says that the user's check can judge the start of a run.
+    needsWholeHistory: true,
+    result(operation, exactReply) {
+      const reply = toPlainNumbers(exactReply);
+      return result ? result(operation, reply) : reply["value"];
+    },
+    check: (history) => withNodes(check(history), history),
+    checkForHints: (history) =>
+      withNodes(checkForHints?.(history) ?? [], history),
+  };
+}
+
+/** Turns a float such as `1.0` into a number. Only Maelstrom's checks tell it from 1. */
+function toPlainNumbers(reply: Body): Body {
+  return parseExact(stringifyExact(reply), parseUnsafeInteger) as Body;
+}
+
+/** Gives each finding the nodes of its operations, unless it names its own. */
+function withNodes(
+  findings: readonly Finding[],
+  history: readonly HistoryEntry[],
+): Finding[] {
+  return findings.map((finding) => {
+    const entries = lookUpOperations(history, finding.operations);
+    const nodes = [...new Set(entries.map(({ node }) => node))];
+    return nodes.length > 0 ? { nodes, ...finding } : finding;
+  });
+}
