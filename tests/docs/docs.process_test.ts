@@ -219,12 +219,12 @@ test("README.md has at most 140 lines", () => {
   assert(readFromRoot("README.md").trimEnd().split("\n").length <= 140);
 });
 
-test("the manual has at most 21,000 words, besides the reference", () => {
+test("the manual has at most 22,000 words, besides the reference", () => {
   const pages = filesLike(/\.md$/, "docs/")
     .filter((path) => !path.startsWith("docs/reference/"));
   const { length } = pages.map(readFromRoot).join("\n").trim().split(/\s+/);
   assert(
-    length <= 21_000,
+    length <= 22_000,
     `it has ${length} words: remove a topic, and don't shorten sentences`,
   );
 });

@@ -75,6 +75,7 @@ const PACKAGES: Record<string, string[]> = {
     "node:timers",
     "node:url",
     "node:util",
+    "node:vm",
     "node:worker_threads",
     "node:zlib",
     "shell-quote",
@@ -126,7 +127,7 @@ const LIB = {
   protocols: "peers raft nats solutions",
   testing: "checkers maelstrom unit trace elections causes diagram sim",
   tools:
-    "system languages process up runner diagnosis source report debugging source_lines search leaks",
+    "system languages modules process up runner diagnosis source report debugging source_lines search leaks",
   commands: "",
 };
 const LAYERS = Object.entries(LIB).flatMap(([folder, subfolders]) =>

@@ -36,6 +36,7 @@ Deno.test("Python passes ruff format, ruff check and mypy --strict", async () =>
     "tests/fixtures/races",
     "tests/fixtures/raft",
     "bench/peers",
+    "examples/seats/python",
   ]
     .map((path) => fileURLToPath(new URL(path, root)));
   await run("ruff format --no-cache --diff", ...others);
@@ -50,11 +51,12 @@ Deno.test("Go passes gofmt and go vet", async () => {
   await run("go vet ./...");
 });
 
-Deno.test("the mutated solutions in Go pass gofmt and go vet", async () => {
-  const folder = new URL("tests/end_to_end/mutants/go", root);
-  const run = runnerIn(fileURLToPath(folder));
-  assertEquals(await run("gofmt -d ."), "");
-  await run("go vet ./...");
+Deno.test("the solutions in Go pass gofmt and go vet", async () => {
+  for (const path of ["tests/end_to_end/mutants/go", "examples/seats/go"]) {
+    const run = runnerIn(fileURLToPath(new URL(path, root)));
+    assertEquals(await run("gofmt -d ."), "");
+    await run("go vet ./...");
+  }
 });
 
 Deno.test("Rust passes rustfmt and Clippy", async () => {

@@ -124,7 +124,9 @@ export function hadFlood({ causes }: Pick<Case, "causes">): boolean {
 
 function toSubject(result: TestResult): Subject {
   const isTruncated = result.messages.length < result.messageCount;
-  return createSubject(tableOf(result), listProblems(result), { isTruncated });
+  // A user's finding may have no kind. The cause of a later one would not fit the verdict.
+  const first = listProblems(result).slice(0, 1);
+  return createSubject(tableOf(result), first, { isTruncated });
 }
 
 /**

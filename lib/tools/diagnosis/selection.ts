@@ -18,6 +18,7 @@ import {
 } from "../../testing/causes/messages/message.ts";
 import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import type { Blame, Mark } from "../../testing/causes/pointers.ts";
+import { canonical } from "../../util/canonical.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { SentBy } from "./analysis/source_lines.ts";
 import { type Case, isFlood } from "./case.ts";
@@ -250,8 +251,10 @@ function onePerSourceLine(leads: readonly Mark[], table: MessageTable): Mark[] {
  * most the clients' requests.
  */
 function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
-  const { table, history, cause, owners } = run;
+  const { table, cause, owners } = run;
   if (racingOperations(run).length > 0) return [];
+  const unrelated = listUnrelatedChecks(run);
+  const history = run.history.filter((entry) => !unrelated.includes(entry));
   const requests = withoutFinal(history);
   const requestGroups = requests.length <= MAX_OPERATIONS
     ? requests.map((entry) => clientExchange(entry, table))
@@ -261,7 +264,10 @@ function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
   if (isExplained) return requestGroups;
 
   const messages = withoutSetUp(table.messages, table);
-  const wholeRun = messages.map(({ m }) => m);
+  const spans = unrelated.map((entry) => clientExchange(entry, table));
+  const isUnrelated = (m: number) =>
+    spans.some(([request = Infinity, reply = 0]) => request <= m && m <= reply);
+  const wholeRun = messages.map(({ m }) => m).filter((m) => !isUnrelated(m));
   // This includes a duplicated message of which only one copy was lost.
   const losses = messages.filter(({ lost }) => lost).slice(0, MAX_LOSSES);
   const scanned = history.slice(0, MAX_SCANNED_OPERATIONS);
@@ -275,6 +281,22 @@ function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
     ...losses.map(alone),
     ...operationsWithCalls,
   ];
+}
+
+/**
+ * Returns the successful probes and final operations with other keys than the failure's.
+ * Shrinking can't remove those.
+ */
+function listUnrelatedChecks(
+  { history, involved }: BlamedCase,
+): HistoryEntry[] {
+  const keys = involved.map(({ key }) => key);
+  if (keys.length === 0 || keys.includes(undefined)) return [];
+  const failedKeys = keys.map((key) => canonical(key));
+  return history.filter(({ probe, final, status, key }) =>
+    (probe || final) && status === "ok" && key !== undefined &&
+    !failedKeys.includes(canonical(key))
+  );
 }
 
 /** Whether the rule for a kind of finding can prove a cause, and gives more than a hint or an observation. */

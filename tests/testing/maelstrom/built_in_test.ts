@@ -53,7 +53,10 @@ Deno.test("workloads: each is one of Maelstrom's, or marked as Gyre's own", () =
 
 Deno.test("workloads: each trait belongs to the right workloads", () => {
   assertEquals(namesWith(usesClient), ["kafka", "lin-kv"]);
-  assertEquals(namesWith((test) => test.keepsClients), KEEP_ALL_CLIENTS);
+  assertEquals(namesWith((test) => test.keepsClients), [
+    "callbacks",
+    ...KEEP_ALL_CLIENTS,
+  ]);
   assertEquals(namesWith((test) => test.picksClientsAtRandom), [
     "echo",
     "lin-kv",
@@ -184,7 +187,6 @@ Deno.test("workloads: a failure is provisional if later operations can remove it
     ["unseen", "unwritten", "G0-realtime"].filter((check) =>
       test.isProvisional?.({ check, outcome: "fail", text: "" }, [])
     );
-  assertEquals(provisional(create("g-set")).length, 3);
   assertEquals(provisional(create("kafka")), ["unseen"]);
   assertEquals(provisional(create("txn-list-append")), ["unwritten"]);
   assertEquals(

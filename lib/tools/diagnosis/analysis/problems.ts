@@ -45,7 +45,7 @@ export function toFailureKey(result: TestResult): string {
   const earlyEnd = finding ? "" : describeEarlyEnd(result);
   const parts = [
     earlyEnd,
-    problem?.kind,
+    problem?.kind ?? finding?.check, // a user's finding may have no kind
     summarizeMalformedReply(problem ?? {}),
   ];
   return withoutNumbers(JSON.stringify(parts));

@@ -6,6 +6,7 @@ import {
   type TransactionCheckName,
 } from "../../../testing/checkers/check_name.ts";
 import type { DataKind } from "../../../testing/checkers/data_kind.ts";
+import type { FindingKind } from "../../../testing/checkers/facts.ts";
 import type {
   Finding,
   HistoryEntry,
@@ -62,6 +63,14 @@ const TRANSACTION_CHECKS: readonly TransactionCheckName[] = [
   "incompatible-order",
 ];
 
+/** The kinds of problem in which a request had to succeed. */
+const LACKS_OF_SERVICE: readonly FindingKind[] = [
+  "unavailable",
+  "none-succeeded",
+  "no-progress",
+  "no-recovery",
+];
+
 /** An expectation as plain data, which refers to operations by their index. */
 export interface Contrast extends Omit<Expectation, "found"> {
   /** The wrong part of each reply. `origin` names that reply in words. */
@@ -98,7 +107,11 @@ function findExpectation(
   const rules = selectRules(finding, dataKind);
   // A register may correctly answer with an error, such as a failed compare-and-set.
   const rulesCoverErrors = rules === REGISTER;
-  if (first.status !== "ok" && !rulesCoverErrors) return expectSuccess(first);
+  if (first.status !== "ok" && !rulesCoverErrors) {
+    // A user's check may object to the effect of a request, and not to its error.
+    const needsSuccess = rules !== undefined || LACKS_OF_SERVICE.includes(kind);
+    return needsSuccess ? expectSuccess(first) : undefined;
+  }
   // A user's own checker may leave out the values.
   if (!values) return undefined;
   // Some problems involve only one operation.

@@ -212,6 +212,8 @@ function canDependOnSilentPeer(
 ): boolean {
   // The missing answer may be the reason for an error.
   if (table.errorOf(request)) return true;
+  // In a user's workload, the reaction to a timeout may be the mistake.
+  if (table.dataKind === undefined) return true;
   // Without a key, any request may be the one with the wrong result, and that
   // result was computed without the answer.
   if (problem.keys?.[0] === undefined) return false;

@@ -110,7 +110,7 @@ Deno.test("clients: each attempt to probe a node has its own number, until the r
   };
   const { history } = await smallRun({
     operations: 0,
-    recoveryMs: 150,
+    recoveryMs: 250,
     workload,
     setUp: refusingNode,
   }).run();
@@ -118,7 +118,7 @@ Deno.test("clients: each attempt to probe a node has its own number, until the r
     [0, 1000.001],
     [1, 1000.001],
     [2, 1100.001],
-    [3, 1100.001],
+    [3, 1200.001],
   ]);
 });
 

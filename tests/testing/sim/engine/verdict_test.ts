@@ -5,6 +5,7 @@ import { echoWorkload, type Finding } from "../../../../lib/testing/sim/mod.ts";
 const FACTS = {
   hasChecks: false,
   hasServiceWrites: false,
+  hasElections: false,
   hasJournals: false,
   hasForeignMessages: false,
 };
