@@ -401,7 +401,6 @@ export const TEST: CommandLine<typeof FLAGS> = {
     "test all solutions in this folder": "",
     "test one program with challenge 3c": "3c --bin node.py",
     "test again after each change": "3c --watch",
-    "test with an exercise of your own": "-w seats.ts --bin node.py",
   },
   groups: {
     "What to test": ["bin", "workload", "samples", "env", "save"],
