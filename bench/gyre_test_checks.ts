@@ -199,6 +199,9 @@ async function run(
     violated: (_, text) => {
       throw new Error(text);
     },
+    failed: (error) => {
+      throw error;
+    },
   });
   load.start();
   await time.runUntil(() => load.history.length >= operations);

@@ -60,6 +60,10 @@ const SUITES: Record<string, [string, () => Promise<{ default: Suite }>]> = {
     "the time until an early failure and its lines; needs Python",
     () => import("./early_failures.ts"),
   ],
+  exercise: [
+    "a search with a workload's file, beside a built-in one; needs Python",
+    () => import("./exercise.ts"),
+  ],
   elections: [
     "the CPU time until gyre sim finds each mistake in a Raft; needs Python",
     () => import("./elections.ts"),

@@ -63,6 +63,7 @@ test("test: the flags have Maelstrom's defaults", async () => {
   } = await prepared("");
   assertEquals(options, {
     workload: "lin-kv",
+    workloadFile: undefined,
     args: [],
     pace: undefined,
     nodeIds: ["n1", "n2", "n3", "n4", "n5"],

@@ -12,6 +12,7 @@ import {
 } from "../../tools/modules/workload_file.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { errorMessage } from "../../util/describe_error.ts";
+import { closestName } from "../../util/suggest.ts";
 import { readSettings, type Settings } from "./settings.ts";
 
 /** The files that this process has read, by their paths as typed. */
@@ -44,7 +45,15 @@ export async function loadExercise(path: string): Promise<void> {
     name: basename(path),
     checkLimitMs: CHECK_LIMIT_MS,
   };
-  const { settings } = await loadWorkloadFile(file);
+  const { settings, ...others } = await loadWorkloadFile(file);
+  const misspelt = Object.keys(others).find((name) =>
+    closestName(name, ["settings"])
+  );
+  if (settings === undefined && misspelt !== undefined) {
+    throw new WorkloadError(
+      `the export '${misspelt}' is unknown: did you mean settings?`,
+    );
+  }
   exercises.set(path, { file, ...readSettings(settings) });
 }
 

@@ -29,6 +29,7 @@ import {
 import { listProblems } from "./analysis/problems.ts";
 import type { Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
+import { findRelayedPeer, hasOwnData } from "./own_data.ts";
 import { maxOperationsOf } from "./selection.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
 
@@ -87,7 +88,7 @@ function blameFailure(run: Case): BlameWithFilter | undefined {
 function blameCauseOrError(run: Case): BlameWithFilter | undefined {
   const { result, main: cause } = run;
   const { threadError } = result;
-  const blame = cause ? blameCause(cause, run) : blameWithoutCause(result);
+  const blame = cause ? blameCause(cause, run) : blameWithoutCause(run);
   // The cause's rule says whether the cause matters more than an uncaught
   // error: always, or only if the error was in another node.
   const outranksError = cause ? ALL_RULES[cause.kind].outranksError : undefined;
@@ -168,14 +169,19 @@ function blameCause(cause: AnyCause, subject: Subject): BlameWithFilter {
  * Blames a node although the messages show no cause, as after a failed set-up
  * or an endless loop. The time of the last message is then the best clue.
  */
-function blameWithoutCause(result: TestResult): Blame | undefined {
-  const nodeOfProblem = listProblems(result)[0]?.nodes?.[0];
+function blameWithoutCause(run: Case): Blame | undefined {
+  const { result } = run;
+  // No rule explains a user's finding, so its operations are the clue.
+  const named = hasOwnData(run) ? run.operations : [];
+  const relayedPeer = named.length > 0 ? findRelayedPeer(run) : undefined;
+  const nodeOfProblem = relayedPeer ?? listProblems(result)[0]?.nodes?.[0];
   const nodeWithStacks = result.stacks?.[0]?.node;
   const node = result.looping ?? nodeOfProblem ?? nodeWithStacks ??
     findNodeInSetUp(result);
   if (node === undefined) return undefined;
   const last = result.messages.at(-1);
-  return blameNode(node, last ? last.sentUs / 1000 : 0);
+  const operations = named.map(({ index }) => index);
+  return { ...blameNode(node, last ? last.sentUs / 1000 : 0), operations };
 }
 
 /** Returns the node of the last message, if the run ended before its first operation. */

@@ -59,7 +59,10 @@ export function buildCase(result: TestResult): Case {
   const main = hasCrashOrWrongOutput ? undefined : findMainCause(causes);
 
   const problem = findFirstProblem(result);
-  const operations = lookUpOperations(history, selectFailed(problem));
+  const operations = lookUpOperations(
+    history,
+    selectFailed(problem, subject.table),
+  );
   const run = { ...subject, problem, operations };
 
   const isExplained = hasCrashOrWrongOutput ||

@@ -4,10 +4,12 @@
  * others may be legal.
  */
 import type { Facts } from "../../testing/checkers/facts.ts";
+import type { MessageTable } from "../../testing/causes/messages/table.ts";
+import { hasOwnData } from "./own_data.ts";
 
 /** The largest number of operations that are shown for most problems. */
 const MAX_FAILED = 3;
-/** The largest number of operations that are shown for a contradiction. */
+/** The largest number of operations that are shown if all of them may matter. */
 const MAX_CONTRADICTING = 16;
 
 /** Whether no order explains a problem's operations. */
@@ -15,14 +17,24 @@ export function isContradiction({ kind }: Facts): boolean {
   return kind === "not-linearizable" || kind === "cycle";
 }
 
-/** Returns the indices of the operations to examine and to show. */
-export function selectFailed(problem: Facts): number[] {
-  const limit = isContradiction(problem) ? MAX_CONTRADICTING : MAX_FAILED;
-  return problem.operations?.slice(0, limit) ?? [];
+/** Whether all of a problem's operations may matter. A user's check names them in any order. */
+export function needsAllOperations(
+  problem: Facts,
+  table: MessageTable,
+): boolean {
+  return isContradiction(problem) || hasOwnData({ table });
 }
 
-/** Counts the operations of a contradiction that a timeline has no room for. */
-export function countUnshown(problem: Facts): number {
-  if (!isContradiction(problem)) return 0;
-  return (problem.operations?.length ?? 0) - selectFailed(problem).length;
+/** Returns the indices of the operations to examine and to show. */
+export function selectFailed(problem: Facts, table: MessageTable): number[] {
+  const limit = needsAllOperations(problem, table)
+    ? MAX_CONTRADICTING
+    : MAX_FAILED;
+  return [...new Set(problem.operations)].slice(0, limit);
+}
+
+/** Counts the operations that may matter, but that a timeline has no room for. */
+export function countUnshown(problem: Facts, table: MessageTable): number {
+  if (!needsAllOperations(problem, table)) return 0;
+  return new Set(problem.operations).size - selectFailed(problem, table).length;
 }

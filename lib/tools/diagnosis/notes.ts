@@ -2,7 +2,7 @@
  * Writes the notes below the headline of a run that is not valid: the causes,
  * the observations and the suggested fixes.
  */
-import { isFromCheck } from "../../testing/checkers/check_name.ts";
+import { isBuiltInProblem } from "../../testing/causes/messages/subject.ts";
 import { checkRegisters } from "../../testing/checkers/linearizability.ts";
 import { ALL_RULES } from "../../testing/causes/rules/programs.ts";
 import type { AnyCause } from "../../testing/causes/detectors/cause.ts";
@@ -153,8 +153,8 @@ export function mistakeNotes({ mistakes = [] }: TestResult): Note[] {
 }
 
 /** Says that Maelstrom's checker accepts the operations on the failed key, so that its pass confuses nobody. */
-function beyondMaelstromNotes({ problem, history }: Case): Note[] {
-  if (!isFromCheck(problem, "linearizable")) return [];
+function beyondMaelstromNotes({ problem, history, table }: Case): Note[] {
+  if (!isBuiltInProblem({ problem, table }, "linearizable")) return [];
   const key = canonical(problem.keys?.[0]);
   const onKey = history.filter((entry) => canonical(entry.key) === key);
   const isAccepted = checkRegisters(onKey)

@@ -18,11 +18,10 @@ import {
 } from "../../testing/causes/messages/message.ts";
 import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import type { Blame, Mark } from "../../testing/causes/pointers.ts";
-import { canonical } from "../../util/canonical.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { SentBy } from "./analysis/source_lines.ts";
 import { type Case, isFlood } from "./case.ts";
-import { isContradiction } from "./contradiction.ts";
+import { needsAllOperations } from "./contradiction.ts";
 import { findLateArrival, findReplacedWrite } from "./conflict_context.ts";
 import {
   isHeartbeatOrAnswer,
@@ -37,11 +36,18 @@ import {
 } from "./last_messages.ts";
 import type { CopyLookup } from "./lost_copies.ts";
 import { messageAt } from "./message_at.ts";
+import {
+  createUnrelatedTest,
+  hasOwnData,
+  listLossesAndRetries,
+} from "./own_data.ts";
 import { listOwnedCalls } from "./owners.ts";
 import { refusalMarks } from "./refusals.ts";
 
 /** The number of messages that fit on a laptop's screen. */
 const MAX_MESSAGES = 14;
+/** Gyre can't tell which messages matter for a user's workload, so it shows more of them. */
+const MAX_OWN_MESSAGES = 22;
 /** The messages of a contradiction take at most this much of that room, so that its cause still fits. */
 const MAX_REQUIRED_SHARE = 6;
 /** This many of a cause's messages are chosen before the failed operations. */
@@ -85,17 +91,23 @@ export function chooseMessages(
   copiesOf: CopyLookup,
 ): Set<number> {
   const { result, table, blame, problem, operations } = run;
-  const required = isContradiction(problem)
+  const required = needsAllOperations(problem, table)
     ? operations.flatMap((entry) => clientExchange(entry, table))
     : [];
-  const take = (groups: readonly Group[]) =>
-    takeFitting(required, groups, table, copiesOf);
+  const isUnrelated = createUnrelatedTest(run);
+  const take = (groups: readonly Group[]) => {
+    const related = groups.map((group) => group.filter((m) => !isUnrelated(m)));
+    return takeFitting(required, related, table, copiesOf);
+  };
   if (isReplicated(run)) return take(replicationGroups(run, candidates));
   const groups = failureGroups(run, candidates);
   const isShrunken = result.isShort && result.outcome !== "valid";
   if (isShrunken) {
     // The last messages of the blamed node would be noise too, so there is no fallback.
     if (isMostlyNoise(run)) return take(groups);
+    if (hasOwnData(run)) {
+      groups.unshift(...listLossesAndRetries(table).slice(0, MAX_LOSSES));
+    }
     groups.push(...shrunkenGroups(run, candidates));
   }
   const chosen = take(groups);
@@ -136,7 +148,8 @@ function takeFitting(
   table: MessageTable,
   copiesOf: CopyLookup,
 ): Set<number> {
-  const maxMessages = MAX_MESSAGES +
+  const maxMessages =
+    (hasOwnData({ table }) ? MAX_OWN_MESSAGES : MAX_MESSAGES) +
     Math.max(0, required.length - MAX_REQUIRED_SHARE);
   const maxLanes = Math.max(MAX_LANES, countLanes(required, table));
   let chosen = new Set(required);
@@ -251,10 +264,8 @@ function onePerSourceLine(leads: readonly Mark[], table: MessageTable): Mark[] {
  * most the clients' requests.
  */
 function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
-  const { table, cause, owners } = run;
+  const { table, history, cause, owners } = run;
   if (racingOperations(run).length > 0) return [];
-  const unrelated = listUnrelatedChecks(run);
-  const history = run.history.filter((entry) => !unrelated.includes(entry));
   const requests = withoutFinal(history);
   const requestGroups = requests.length <= MAX_OPERATIONS
     ? requests.map((entry) => clientExchange(entry, table))
@@ -264,10 +275,7 @@ function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
   if (isExplained) return requestGroups;
 
   const messages = withoutSetUp(table.messages, table);
-  const spans = unrelated.map((entry) => clientExchange(entry, table));
-  const isUnrelated = (m: number) =>
-    spans.some(([request = Infinity, reply = 0]) => request <= m && m <= reply);
-  const wholeRun = messages.map(({ m }) => m).filter((m) => !isUnrelated(m));
+  const wholeRun = messages.map(({ m }) => m);
   // This includes a duplicated message of which only one copy was lost.
   const losses = messages.filter(({ lost }) => lost).slice(0, MAX_LOSSES);
   const scanned = history.slice(0, MAX_SCANNED_OPERATIONS);
@@ -281,22 +289,6 @@ function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
     ...losses.map(alone),
     ...operationsWithCalls,
   ];
-}
-
-/**
- * Returns the successful probes and final operations with other keys than the failure's.
- * Shrinking can't remove those.
- */
-function listUnrelatedChecks(
-  { history, involved }: BlamedCase,
-): HistoryEntry[] {
-  const keys = involved.map(({ key }) => key);
-  if (keys.length === 0 || keys.includes(undefined)) return [];
-  const failedKeys = keys.map((key) => canonical(key));
-  return history.filter(({ probe, final, status, key }) =>
-    (probe || final) && status === "ok" && key !== undefined &&
-    !failedKeys.includes(canonical(key))
-  );
 }
 
 /** Whether the rule for a kind of finding can prove a cause, and gives more than a hint or an observation. */

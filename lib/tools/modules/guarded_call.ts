@@ -31,7 +31,9 @@ export function createGuard(checkLimitMs: number): Invoke {
       ? checkLimitMs
       : Math.min(checkLimitMs, STEP_LIMIT_MS);
     const { random } = Math;
+    const { log } = console;
     Math.random = refuseRandom;
+    console.log = console.error; // stdout may be for `--json`
     try {
       const result = callWithin(limitMs, call);
       checkResult(name, result);
@@ -40,6 +42,7 @@ export function createGuard(checkLimitMs: number): Invoke {
       throw new WorkloadError(describeError(error, name, limitMs));
     } finally {
       Math.random = random;
+      console.log = log;
     }
   };
 }
@@ -64,7 +67,8 @@ function refuseRandom(): never {
 function describeError(error: unknown, name: string, limitMs: number): string {
   // In Deno, the error of a timeout is no instance of this context's `Error`.
   if (Object(error).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") {
-    return `'${name}' failed: ${errorText(error)}`;
+    const verb = name === "workload" ? "is wrong" : "failed";
+    return `'${name}' ${verb}: ${errorText(error)}`;
   }
   const seconds = Number((limitMs / 1000).toFixed(1));
   return `'${name}' was stopped after ${seconds} s. Look for an endless loop in it, or make it faster`;

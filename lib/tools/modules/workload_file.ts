@@ -21,6 +21,9 @@ import { errorText } from "./own_frames.ts";
 import { WorkloadError } from "./workload_error.ts";
 import { checkMembers } from "./workload_types.ts";
 
+/** Matches the frames of Gyre's entry point, which awaits the import. */
+const AWAITING_FRAMES = /\n +at async .*/g;
+
 /** A file that exports a workload. It is plain data, so that each thread can load it. */
 export interface WorkloadFile {
   /** The path, as the user has typed it. */
@@ -44,7 +47,8 @@ export async function loadWorkloadFile(
   file: WorkloadFile,
 ): Promise<Readonly<Record<string, unknown>>> {
   const module = await import(file.url).catch((error) => {
-    throw new WorkloadError(`it can't be loaded: ${errorText(error)}`);
+    const text = errorText(error).replace(AWAITING_FRAMES, "");
+    throw new WorkloadError(`it can't be loaded: ${text}`);
   });
   if (module.workload === undefined) {
     throw new WorkloadError(

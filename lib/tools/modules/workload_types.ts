@@ -21,8 +21,6 @@ interface Type {
 /** An error quotes this many characters of a wrong value. */
 const MAX_QUOTED = 200;
 
-const OUTCOMES: readonly unknown[] = ["pass", "fail", "unknown"];
-
 const FUNCTION: Type = {
   description: "a function",
   accepts: (value) => typeof value === "function",
@@ -49,9 +47,8 @@ const BODY: Type = {
   accepts: (value) => isObject(value) && isText(value["type"]),
 };
 const FINDINGS: Type = {
-  description:
-    `a list of findings, such as [{ check: "sum", outcome: "fail", text: "…", operations: [entry.index] }]`,
-  accepts: (value) => isListOf(value, isFinding),
+  description: "a list of findings, or [] for a pass",
+  accepts: (value) => isListOf(value, isObject),
 };
 const REPLIES: Type = {
   description:
@@ -88,6 +85,20 @@ const MEMBER_TYPES: Readonly<Record<PublicMember, Type>> = {
   leakLoad: LEAK_LOAD,
 };
 
+const FINDING_TYPES: Readonly<Record<string, Type>> = {
+  check: TEXT,
+  outcome: {
+    description: '"pass", "fail" or "unknown"',
+    accepts: (value) =>
+      value === "pass" || value === "fail" || value === "unknown",
+  },
+  text: TEXT,
+  operations: optionalList("the operations' 'index'", Number.isInteger),
+  nodes: optionalList("the nodes' ids", isText),
+  keys: optionalList("keys"),
+  values: optionalList("values"),
+};
+
 const RESULT_TYPES: Readonly<Record<string, Type>> = {
   "generate": OPERATION,
   "request": BODY,
@@ -116,6 +127,14 @@ export function checkMembers(workload: Workload): void {
       throw mismatch(`'${name}' must be`, type, member);
     }
   }
+  const replyType = Object.keys(workload.replies ?? {}).find((type) =>
+    type.endsWith("_ok")
+  );
+  if (replyType !== undefined) {
+    throw new Error(
+      `the keys of 'replies' must be types of requests, but got '${replyType}'`,
+    );
+  }
   if ("settings" in workload) {
     throw new Error(
       "'settings' must be an export of its own, beside 'workload'",
@@ -137,6 +156,9 @@ export function checkResult(method: string, result: unknown): void {
   if (type === undefined) return;
   if (!type.accepts(result)) throw mismatch("it must return", type, result);
   stringifyExact(result); // throws for a cycle
+  if (type === FINDINGS) {
+    (result as Record<string, unknown>[]).forEach(checkFinding);
+  }
   const loss = type === BODY && describeLostContents(result, "body");
   if (loss) throw new Error(loss);
 }
@@ -169,11 +191,22 @@ function isOperation(value: unknown): boolean {
   return isObject(value) && isText(value["f"]);
 }
 
-function isFinding(value: unknown): boolean {
-  if (!isObject(value)) return false;
-  const { check, outcome, text } = value;
-  const { operations = [], nodes = [], keys = [], values = [] } = value;
-  return isText(check) && OUTCOMES.includes(outcome) && isText(text) &&
-    isListOf(operations, Number.isInteger) && isListOf(nodes, isText) &&
-    Array.isArray(keys) && Array.isArray(values);
+/** Checks each field of a finding that Gyre reads. */
+function checkFinding(finding: Record<string, unknown>): void {
+  for (const [name, type] of Object.entries(FINDING_TYPES)) {
+    const field = finding[name];
+    if (type.accepts(field)) continue;
+    throw mismatch(`a finding's '${name}' must be`, type, field);
+  }
+}
+
+/** Returns the type of an optional list. */
+function optionalList(
+  items: string,
+  isItem: Type["accepts"] = () => true,
+): Type {
+  return {
+    description: `a list of ${items}`,
+    accepts: (value) => value === undefined || isListOf(value, isItem),
+  };
 }

@@ -120,11 +120,26 @@ export class FailureCode {
         return code.sendersOf(lead.message.m);
       case "built":
         return code.partsOn(code.stacks.trimmedStackOf(lead.message.m));
+      case "awaited":
+        return this.#findWaitingHelpers(lead.message);
       case "handled":
         return this.#handlers.of(lead.message);
       case "could-send":
         return this.#findUnusedSenders(lead.message);
     }
+  }
+
+  /** Returns the sender of a call, and the helper through which it called, if that has a condition or a loop. */
+  #findWaitingHelpers({ m }: TracedMessage): Part[] {
+    const code = this.#code;
+    const senders = code.sendersOf(m);
+    const parts = code.partsOn(code.stacks.wholeStackOf(m));
+    const senderIds = senders.map(idOf);
+    const position = parts.findIndex((part) => senderIds.includes(idOf(part)));
+    const helper = parts[position - 1];
+    return helper && !code.text.isPlain(helper)
+      ? [helper, ...senders]
+      : senders;
   }
 
   /** Returns the functions that seem to send messages, although no node has sent one through them. */

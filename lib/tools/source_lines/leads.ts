@@ -2,7 +2,6 @@
  * Lists the leads of a failure. A lead is a step whose code is worth reading,
  * such as the handling of the failed request or the sending of a lost message.
  */
-import { isFromCheck } from "../../testing/checkers/check_name.ts";
 import { findWriteName } from "../../testing/checkers/data_kind.ts";
 import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
@@ -13,6 +12,7 @@ import {
   hasArrived,
   isBetweenNodes,
   isClient,
+  isLost,
   type TracedMessage,
 } from "../../testing/causes/messages/message.ts";
 import {
@@ -20,11 +20,15 @@ import {
   dataOf,
   isCollection,
 } from "../../testing/causes/messages/relevance.ts";
-import { lookUpOperations } from "../../testing/causes/messages/subject.ts";
+import {
+  isBuiltInProblem,
+  lookUpOperations,
+} from "../../testing/causes/messages/subject.ts";
 import { isSentWhileServing } from "../../testing/causes/messages/serving.ts";
 import type { Mark, Role } from "../../testing/causes/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Failed } from "../diagnosis/examine.ts";
+import { hasOwnData } from "../diagnosis/own_data.ts";
 import { isReplicatedConflict } from "../diagnosis/replication.ts";
 import { isWorthTracing } from "../diagnosis/selection.ts";
 import { lacksSomething } from "../diagnosis/trail/losses.ts";
@@ -33,10 +37,11 @@ import type { Rejection } from "../runner/network.ts";
 
 /**
  * The thing that some code did with a message. "built" is like "sent", but
- * includes the functions that only wrap a call. "could-send" stands for code that
+ * includes the functions that only wrap a call. "awaited" stands for the helpers
+ * that may react to a missing reply. "could-send" stands for code that
  * could have passed a request on, but has never sent anything.
  */
-type Verb = "sent" | "built" | "handled" | "could-send";
+type Verb = "sent" | "built" | "awaited" | "handled" | "could-send";
 
 /** A pointer to some code of the node. */
 export type Lead =
@@ -101,6 +106,7 @@ export function findLeads(run: Failed): Lead[] {
     ...unanswered,
     ...reaperLeads(run),
     ...stalledSenderLeads(run),
+    ...timeoutLeads(run),
     ...blamedLeads,
     ...upstreamLeads(failed, run),
     ...unusedSenderLeads(failed, run),
@@ -175,7 +181,7 @@ function replicatedConflictLeads({ marks, table }: Failed): Lead[] {
  * background work, because a timer may remove expired callbacks.
  */
 function reaperLeads(run: Failed): Lead[] {
-  if (!isFromCheck(run.problem, "callbacks", "calls")) return [];
+  if (!isBuiltInProblem(run, "callbacks", "calls")) return [];
   return [...placeLeads(run), "background"];
 }
 
@@ -187,6 +193,14 @@ function reaperLeads(run: Failed): Lead[] {
 function stalledSenderLeads(run: Failed): Lead[] {
   if (!lacksSomething(run) || run.marks.some(deliversValue)) return [];
   return [isUndelivered(run) ? "senders" : "stopped-senders"];
+}
+
+/** In a user's workload, leads to the code that waited for each reply that never came. */
+function timeoutLeads(run: Failed): Lead[] {
+  if (!hasOwnData(run)) return [];
+  const { marks, table } = run;
+  return marks.flatMap(({ m }) => table.at(m) ?? []).filter(isLost)
+    .flatMap((lost) => leadTo("awaited", table.at(lost.request) ?? lost));
 }
 
 function isUndelivered({ cause }: Failed): boolean {
@@ -360,7 +374,9 @@ function repeatsInput(
   if (entry.status !== "ok" || !reply) return false;
   if (problem.kind === "wrong-order") return false;
   // A node that never got a value can't have it in its set.
-  if (isFromCheck(problem, "set")) return !marks.some(deliversValue);
+  if (isBuiltInProblem({ problem, table }, "set")) {
+    return !marks.some(deliversValue);
+  }
   const { request: requestM, m: replyM } = reply;
   if (requestM === undefined) return false;
   const inputs = table.internal

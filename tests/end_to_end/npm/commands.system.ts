@@ -111,6 +111,40 @@ for (const [name, gyre] of Object.entries(BUILT)) {
     }
   });
 
+  Deno.test(`${name}: -w loads a workload's file without a project, in each thread`, async () => {
+    await using project = new Project();
+    project.write("node.ts", 'export { echo as setUp } from "@gyre/node";');
+    const run = (members: string, ...args: string[]) => {
+      project.write(
+        "mine.ts",
+        `import { ErrorCode } from "@gyre/node";
+        import { echoWorkload, type Workload } from "@gyre/node/sim";
+        export const workload: Workload = { ...echoWorkload, ${members} };`,
+      );
+      const flags = ["-w", "mine.ts", "--seed=1", "--node-count=1"];
+      return outcome([...gyre, "sim", ...flags, ...args], { cwd: project.dir });
+    };
+    const passed = await run("", "--node", "node.ts");
+    assertEquals(passed.code, 0, passed.stdout + passed.stderr);
+    const throws = await run(
+      "check: () => ErrorCode.oops.oops",
+      "--node",
+      "node.ts",
+    );
+    assert(
+      /TypeError: .*\n.*[/]mine\.ts:3:/.test(throws.stderr),
+      throws.stderr,
+    );
+    const loops = await run(
+      "check() { for (;;); }",
+      "--node",
+      "node.ts",
+      "--stall-seconds=3",
+    );
+    assertStringIncludes(loops.stderr, "'check' was stopped after 2 s");
+    assertEquals([throws.code, loops.code], [3, 3]);
+  });
+
   Deno.test(`${name}: sim runs seeds in parallel, ends endless loops, and refuses wrong modules`, async () => {
     await using project = new Project();
     const sim = (text: string, ...args: string[]) => {

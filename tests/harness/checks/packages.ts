@@ -30,6 +30,7 @@ export const PACKAGES: Checks = {
       "Chromium: ",
       "strictest",
       "(npm|binary): gyre test stores",
+      "(npm|binary): -w loads",
       "embedded files",
     ],
     reuses: { ...BINARY, ...PACKAGE },

@@ -113,10 +113,11 @@ export const PROGRAMS: Checks = {
     ],
   },
   "guide": {
-    does: "the commands and the output of the README and the guides; needs Go",
+    does:
+      "the commands and the output of the README and the guides; needs Go and Python",
     details:
       "It applies the changes of docs/guide.md to examples/broadcast/, runs the guide's commands, and compares their output.",
-    full: tests("docs/guide.system"),
+    full: tests("docs/guide.system", "docs/exercises.system"),
   },
   "smoke": {
     does: "a learner's steps on this system; needs Go, Python and Node.js",

@@ -98,6 +98,6 @@ Deno.test("without a declared kind, only a built-in checker implies one", () => 
   const checksWith = (f: string) =>
     checks.filter((check) => hasOverwrite(check, f));
   assertEquals(checksWith("add"), ["set"]);
-  assertEquals(checksWith("send"), ["set", "lost"]);
-  assertEquals(checksWith("txn"), ["set", "G1c"]);
+  assertEquals(checksWith("send"), ["lost"]);
+  assertEquals(checksWith("txn"), ["G1c"]);
 });

@@ -46,6 +46,9 @@ function startLoad(args: string, time = new ManualScheduler()) {
   const load = new Load(options, {
     ...{ time, random, network, workload },
     ...{ incarnation: () => 1, isReady: () => true, violated() {} },
+    failed(error) {
+      throw error;
+    },
   });
   load.start();
   return { time, load };

@@ -15,7 +15,7 @@ import {
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { isStore, type TracedMessage } from "../messages/message.ts";
 import { contains } from "../messages/relevance.ts";
-import type { Subject } from "../messages/subject.ts";
+import { isBuiltInProblem, type Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import {
   findArrivalBefore,
@@ -28,7 +28,6 @@ import {
   remedyForDelay,
   remedyForLoss,
 } from "./value_remedies.ts";
-import { isFromCheck } from "../../checkers/check_name.ts";
 
 /**
  * The time after an addition, and before a read, that
@@ -91,12 +90,14 @@ type Carriers = readonly TracedMessage[];
  * the problem is not about a value missing from a set.
  */
 export function findMissingAddition(
-  { problem, history }: Subject,
+  { problem, history, table }: Subject,
 ): HistoryEntry | undefined {
   const { kind, values = [] } = problem;
   const lacksValue = kind === "missing-values" || kind === "disagreement" ||
     kind === "stale-read";
-  if (!isFromCheck(problem, "set") || !lacksValue) return undefined;
+  if (!isBuiltInProblem({ problem, table }, "set") || !lacksValue) {
+    return undefined;
+  }
   const missing = canonical(values[0]);
   return history.find(({ f, status, value }) =>
     f === "add" && status !== "fail" && canonical(value) === missing

@@ -3,13 +3,12 @@ import { deltaOf } from "../../checkers/counter_sums.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { possibleAdds } from "../../checkers/reads.ts";
 import { hasArrived, isBetweenNodes, isError } from "../messages/message.ts";
-import type { Subject } from "../messages/subject.ts";
+import { isBuiltInProblem, type Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import { REACTION_MS } from "../messages/timing.ts";
 import type { PlainCause } from "./cause.ts";
 import { replayStores } from "./stores/accesses.ts";
 import { selectCounterAccesses } from "./stores/counter_keys.ts";
-import { isFromCheck } from "../../checkers/check_name.ts";
 
 /** A read returned only the sum of the additions at its own node. */
 export interface OwnSum extends PlainCause {
@@ -22,8 +21,8 @@ export interface OwnSum extends PlainCause {
  * node keeps its sum in a store, because the bug then lies elsewhere.
  */
 export function findOwnSum(subject: Subject): OwnSum | undefined {
-  const { problem, operations: [read], history, table } = subject;
-  if (!isFromCheck(problem, "counter") || !read) return undefined;
+  const { operations: [read], history, table } = subject;
+  if (!isBuiltInProblem(subject, "counter") || !read) return undefined;
   const { node, invokedAt: atMs } = read;
   // An addition with an unknown outcome counts as applied. If it wasn't, the sums
   // differ, and this detector finds nothing.

@@ -1,4 +1,5 @@
 /** The subject of an explanation: one problem that a checker found in a run. */
+import { type CheckName, isFromCheck } from "../../checkers/check_name.ts";
 import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { MessageTable } from "./table.ts";
@@ -82,4 +83,12 @@ export function listInvolvedValues(
     .filter((value) => value !== undefined)
     .flat(2);
   return [...faultyValues, ...sentValues];
+}
+
+/** Whether the problem comes from one of these built-in checks, and not from a user's check of the same name. */
+export function isBuiltInProblem(
+  { problem, table }: Pick<Subject, "problem" | "table">,
+  ...names: readonly CheckName[]
+): boolean {
+  return table.dataKind !== undefined && isFromCheck(problem, ...names);
 }

@@ -127,6 +127,8 @@ function selectRules(
   finding: Finding,
   dataKind: DataKind | undefined,
 ): Expectations | undefined {
+  // Of the built-in checks, only that of echo has no kind of data.
+  if (!dataKind && !isFromCheck(finding, "echo")) return undefined;
   if (dataKind === "transactions") {
     return isFromCheck(finding, ...TRANSACTION_CHECKS)
       ? TRANSACTIONS

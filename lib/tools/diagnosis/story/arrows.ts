@@ -140,6 +140,7 @@ function toArrow(mark: Mark, scene: Scene): Arrow {
     isFromService: table.roleOf(src) === "service",
     operation,
     isFinal: table.operationOf(message)?.final ?? false,
+    isProbe: table.operationOf(message)?.probe,
     precedesCrash: scene.suspectInputs.includes(message),
     labels: [...labels, ...labelArrival(mark, scene), ...labelCount(mark)],
     isBlamed: labels.some((label) => isBlaming(label, { isOfWrongOperation })),

@@ -10,7 +10,7 @@ import { plural } from "../../../util/plural.ts";
 import { shorten } from "../../../util/shorten.ts";
 import { isMistake } from "../../runner/logged_mistakes.ts";
 import type { Senders } from "../analysis/source_lines.ts";
-import { countUnshown } from "../contradiction.ts";
+import { countUnshown, isContradiction } from "../contradiction.ts";
 import type { Examination } from "../examine.ts";
 import { messageAt } from "../message_at.ts";
 import { isTrouble, type LogLine, logText } from "../words/log_lines.ts";
@@ -56,14 +56,17 @@ export function selectEvents(
   };
 }
 
-/** Warns that the shown operations are only a part of a contradiction. */
-function unshownOperations({ problem, operations }: Examination): Aside[] {
-  const count = countUnshown(problem);
+/** Warns that the shown operations are only a part of those that may matter. */
+function unshownOperations(
+  { problem, operations, table }: Examination,
+): Aside[] {
+  const count = countUnshown(problem, table);
   if (count === 0 || operations.length === 0) return [];
   const atMs = Math.min(...operations.map(({ invokedAt }) => invokedAt));
-  const text = `the contradiction needs ${
-    plural(count, "more operation")
-  }, not shown`;
+  const subject = isContradiction(problem)
+    ? "the contradiction needs"
+    : "the check names";
+  const text = `${subject} ${plural(count, "more operation")}, not shown`;
   return [{ atMs, sent: 0, text }];
 }
 

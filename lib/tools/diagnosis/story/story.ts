@@ -106,6 +106,8 @@ export interface Arrow {
   operation: number | undefined;
   /** Whether the message is the request or the reply of a final operation. */
   isFinal: boolean;
+  /** Set if the operation is a probe, which tests for progress after the faults. */
+  isProbe?: boolean | undefined;
   /**
    * Whether its receiver may have been handling the message when it crashed. A
    * timeline then shows the arrival. Earlier versions did not store this field.

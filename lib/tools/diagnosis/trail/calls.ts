@@ -31,6 +31,7 @@ import type { Label, Mark, Role } from "../../../testing/causes/pointers.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
+import { hasOwnData } from "../own_data.ts";
 
 /** Among similar calls, up to this many different ones are all shown. */
 const MAX_EXAMPLES = 3;
@@ -213,7 +214,7 @@ function canDependOnSilentPeer(
   // The missing answer may be the reason for an error.
   if (table.errorOf(request)) return true;
   // In a user's workload, the reaction to a timeout may be the mistake.
-  if (table.dataKind === undefined) return true;
+  if (hasOwnData({ table })) return true;
   // Without a key, any request may be the one with the wrong result, and that
   // result was computed without the answer.
   if (problem.keys?.[0] === undefined) return false;

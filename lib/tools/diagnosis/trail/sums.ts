@@ -2,9 +2,11 @@
  * Finds the first read at which a counter was too large. That read is closer to
  * the mistake than the final read that failed the check.
  */
-import { isFromCheck } from "../../../testing/checkers/check_name.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import type { Subject } from "../../../testing/causes/messages/subject.ts";
+import {
+  isBuiltInProblem,
+  type Subject,
+} from "../../../testing/causes/messages/subject.ts";
 
 /** A read of a counter that returned more than clients had added. */
 export interface Excess {
@@ -19,9 +21,11 @@ export interface Excess {
  * itself.
  */
 export function findFirstExcess(
-  { problem, operations: [failed], history }: Subject,
+  { problem, operations: [failed], history, table }: Subject,
 ): Excess | undefined {
-  if (!isFromCheck(problem, "counter") || !failed) return undefined;
+  if (!isBuiltInProblem({ problem, table }, "counter") || !failed) {
+    return undefined;
+  }
   const reads = history
     .filter(({ f, status }) => f === "read" && status === "ok")
     .sort((a, b) => a.completedAt - b.completedAt);

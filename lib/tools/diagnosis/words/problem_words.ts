@@ -127,7 +127,8 @@ function describeProblems(result: TestResult): string[][] {
     return failure === undefined ? rejected : [[failure], ...rejected];
   }
   // Several nodes usually miss the same values, so the first stands for all.
-  if (isFromCheck(first, "set") && first.kind === "missing-values") {
+  const isAboutSet = result.dataKind === "set" && isFromCheck(first, "set");
+  if (isAboutSet && first.kind === "missing-values") {
     return [...rejected, [describeMissing(first, history)]];
   }
   const findings = problems.filter((problem) =>

@@ -94,9 +94,10 @@ function messageEvent(arrow: Arrow, reply: Arrow | undefined): TimelineEvent {
 }
 
 function originOf(arrow: Arrow): TimelineEvent["origin"] {
-  const { src, operation, isFinal, senders } = arrow;
+  const { src, operation, isFinal, isProbe, senders } = arrow;
   if (!isClient(src) || operation === undefined) return senders[0];
-  return isFinal ? `final operation ${operation}` : `operation ${operation}`;
+  if (isFinal) return `final operation ${operation}`;
+  return isProbe ? `probe, operation ${operation}` : `operation ${operation}`;
 }
 
 function contentOf({ type, fields }: Arrow): string {

@@ -200,7 +200,7 @@ Deno.test("a request without success expected its reply, unless an error may be 
     request,
     final: true,
   };
-  const facts = { kind: "not-linearizable", values: [] } as const;
+  const facts = { kind: "unavailable", values: [] } as const;
   assertEquals(contrastIn([refused], facts)?.found, [{
     operation: 0,
     part: "error 22",
@@ -217,7 +217,10 @@ Deno.test("a request without success expected its reply, unless an error may be 
     partsIn([{ f: "cas", status: "info", request }], facts),
     undefined,
   );
-  assertEquals(partsIn([refused], { ...facts, check: "linearizable" }), [
+  const kind = "not-linearizable";
+  // A user's own check may have another objection than the error.
+  assertEquals(partsIn([refused], { ...facts, kind }), undefined);
+  assertEquals(partsIn([refused], { ...facts, kind, check: "linearizable" }), [
     undefined,
     "one order",
     "error 22",

@@ -153,7 +153,9 @@ Deno.test("problems: a set's missing values are counted against the additions be
         values,
       }),
     ];
-    return problemWords(resultOf(undefined, { history, findings })).headline;
+    return problemWords(
+      resultOf(undefined, { history, findings, dataKind: "set" }),
+    ).headline;
   };
   assertEquals(
     headlineWith([1], true),

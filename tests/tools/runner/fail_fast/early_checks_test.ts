@@ -44,9 +44,26 @@ Deno.test("an early check waits for enough messages, and none follows three quar
   assertEquals(await checkTimes({ checkCost: 2 }), [400, 800]);
 });
 
-Deno.test("a workload that checks only final reads gets early checks only for total availability", async () => {
-  assertEquals(await checkTimes({ needsWholeHistory: true }), []);
-  assertEquals((await checkTimes({ needsWholeHistory: true }, 1)).length, 4);
+Deno.test("a workload that needs the whole history gets early checks only of total availability", async () => {
+  assertEquals(await checkTimes({ needsWholeHistory: true }, 1), []);
+  const stopsFor = async (availability?: number) => {
+    const time = new VirtualTime();
+    const checks = createEarlyChecks(optionsOf("1", { availability }), {
+      time,
+      workload: { needsWholeHistory: true } as Workload,
+      history: historyOf(REFUSED),
+      rejections: [],
+      messageCount: () => 2,
+    });
+    const stops = checks?.untilCertain().then(() => true) ?? false;
+    const result = await Promise.race([
+      stops,
+      time.sleep(500).then(() => false),
+    ]);
+    time.stop();
+    return result;
+  };
+  assertEquals([await stopsFor(1), await stopsFor()], [true, false]);
 });
 
 Deno.test("a type is always malformed after 20 replies and a second without a success", () => {

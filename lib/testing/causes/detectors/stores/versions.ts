@@ -9,8 +9,7 @@ import { isTooDeep } from "../../../../util/json_depth.ts";
 import { orElse } from "../../../../util/or_else.ts";
 import { isNumeric } from "../../messages/fields.ts";
 import { isCollection } from "../../messages/relevance.ts";
-import type { Subject } from "../../messages/subject.ts";
-import { isFromCheck } from "../../../checkers/check_name.ts";
+import { isBuiltInProblem, type Subject } from "../../messages/subject.ts";
 
 /** Whether two values are equal as JSON. `undefined` equals `null`. */
 export function areEqual(a: unknown, b: unknown): boolean {
@@ -18,8 +17,8 @@ export function areEqual(a: unknown, b: unknown): boolean {
 }
 
 /** Whether the problem is a counter's wrong sum. */
-export function isAboutCounter({ problem }: Subject): boolean {
-  return isFromCheck(problem, "counter");
+export function isAboutCounter(subject: Subject): boolean {
+  return isBuiltInProblem(subject, "counter");
 }
 
 /**

@@ -37,11 +37,13 @@ Deno.test("a version's entries are its collections and numbered fields", () => {
 });
 
 Deno.test("only for a counter are versions with the same numbers equivalent", () => {
+  const run = new Run();
+  run.operation({ f: "read", result: 1 });
   const compare = (check: string) =>
     areEquivalent(
       { sum: 1, by: "n0" },
       { sum: 1, by: "n1" },
-      new Run().subject({ check }),
+      run.subject({ check }),
     );
   assertEquals(["counter", "log"].map(compare), [true, false]);
 });
