@@ -34,7 +34,7 @@ Deno.test("exercises: a search shows the race as the page does, and its run open
 
   const [, repeat] = /Repeat: .* (sim -w seats\.ts .*)/.exec(stdout)!;
   const again = await project.gyre(`${repeat} --json`);
-  const { workload, findings } = JSON.parse(again.stdout);
+  const { workload, findings } = JSON.parse(again.stdout).run;
   assertEquals([workload, findings[0].check], ["seats.ts", "seats"]);
 
   // If any of these commands loaded the file, it would end with this code.
