@@ -12,12 +12,6 @@ import {
 import { listOrNone, type Parsed } from "./flags.ts";
 
 /**
- * A user's check may take this share of `--stall-seconds`. After the whole time, the
- * search would blame a node.
- */
-const CHECK_SHARE = 2 / 3;
-
-/**
  * Returns the test that the runs are short variants of.
  *
  * @param program Replaces `--bin` and its arguments.
@@ -35,12 +29,7 @@ export function readTestFlags(
     ...readWorkload(workload, label),
     ...readNodes(nodes),
   };
-  const command = readTestCommand(flags, words, program);
-  const { workloadFile: file } = command.options;
-  if (!file) return command;
-  const stallMs = parsed.values["stall-seconds"] * 1000;
-  const workloadFile = { ...file, checkLimitMs: CHECK_SHARE * stallMs };
-  return { ...command, options: { ...command.options, workloadFile } };
+  return readTestCommand(flags, words, program);
 }
 
 /** Parses `--workload`. The flag has no parser of its own, because Gyre's own nodes have further workloads. */

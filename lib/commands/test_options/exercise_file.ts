@@ -3,7 +3,6 @@ import { basename } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { isFile } from "../../tools/languages/shared/folders.ts";
-import { CHECK_LIMIT_MS } from "../../tools/modules/guarded_call.ts";
 import { toLoadableUrl } from "../../tools/modules/loadable_url.ts";
 import { WorkloadError } from "../../tools/modules/workload_error.ts";
 import {
@@ -39,12 +38,7 @@ export async function loadExercise(path: string): Promise<void> {
   ).catch((error) => {
     throw new WorkloadError(`it can't be loaded: ${errorMessage(error)}`);
   });
-  const file = {
-    path,
-    url,
-    name: basename(path),
-    checkLimitMs: CHECK_LIMIT_MS,
-  };
+  const file = { path, url, name: basename(path) };
   const { settings, ...others } = await loadWorkloadFile(file);
   const misspelt = Object.keys(others).find((name) =>
     closestName(name, ["settings"])

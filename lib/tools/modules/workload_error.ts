@@ -5,3 +5,10 @@ export class WorkloadError extends Error {
   /** The seed of the run that has shown the mistake, if the user can repeat that run. */
   seed: number | undefined;
 }
+
+/** Returns the error of a method that has not ended in time. */
+export function stoppedError(method: string, seconds: number): WorkloadError {
+  return new WorkloadError(
+    `'${method}' was stopped after ${seconds} s. Look for an endless loop in it, or make it faster`,
+  );
+}

@@ -9,7 +9,10 @@ import {
 } from "../../testing/maelstrom/workload.ts";
 import { addWorkload } from "../../testing/maelstrom/workloads.ts";
 import { checkWorkload } from "../../testing/sim/check_options.ts";
-import { isolateWorkload } from "../../testing/sim/isolate_workload.ts";
+import {
+  type Invoke,
+  isolateWorkload,
+} from "../../testing/sim/isolate_workload.ts";
 import {
   parseExact,
   parseUnsafeInteger,
@@ -32,19 +35,19 @@ export interface WorkloadFile {
   name: string;
   /** The URL from which this runtime can load the module. */
   url: string;
-  /** The longest time that one check may take, in ms. */
-  checkLimitMs: number;
 }
 
 /**
  * Imports a file, and registers its workload under the file's name. A thread must call this
  * before it plays a run.
  *
+ * @param limitMs Replaces the usual time limit of a call.
  * @returns The module's exports.
  * @throws {WorkloadError} The module can't be loaded, or exports no workload.
  */
 export async function loadWorkloadFile(
   file: WorkloadFile,
+  limitMs?: number,
 ): Promise<Readonly<Record<string, unknown>>> {
   const module = await import(file.url).catch((error) => {
     const text = errorText(error).replace(AWAITING_FRAMES, "");
@@ -55,7 +58,7 @@ export async function loadWorkloadFile(
       "it exports no 'workload': write export const workload = { generate, request, check }",
     );
   }
-  const create = () => adopt(module.workload, file);
+  const create = () => adopt(module.workload, createGuard(limitMs));
   create(); // reports a missing member before any program is built
   addWorkload(file.name, {
     create,
@@ -68,9 +71,8 @@ export async function loadWorkloadFile(
 /** Creates the workload of one run, with guards around its methods. */
 function adopt(
   exported: Workload | (() => Workload),
-  { checkLimitMs }: WorkloadFile,
+  guard: Invoke,
 ): Workload {
-  const guard = createGuard(checkLimitMs);
   const workload = guard("workload", () => {
     const created = requireSync(resolveWorkload(exported), "workload");
     checkWorkload(created);

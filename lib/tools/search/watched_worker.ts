@@ -1,10 +1,13 @@
 /** A worker that runs tasks, and is stopped if one hangs. */
 import { moduleUrl } from "../../util/installation.ts";
-import { WorkloadError } from "../modules/workload_error.ts";
+import { RunningMethod } from "../modules/running_method.ts";
+import { stoppedError, WorkloadError } from "../modules/workload_error.ts";
 import { startThread, type Thread } from "../process/worker_thread.ts";
 
 /** A message from a worker. */
 export type Answer =
+  /** The first message, with the memory of a `RunningMethod`. */
+  | { loaded: SharedArrayBuffer }
   /** A heartbeat. In the task "follow", it describes the next step. */
   | { alive: string | undefined }
   /** The size of the smallest run, during `shrink`. */
@@ -47,6 +50,22 @@ export function toFailedAnswer(
   return { failed: "error", text: describe(error) };
 }
 
+/** Reverses `toFailedAnswer`. */
+function toError({ failed, text }: Extract<Answer, { failed: string }>): Error {
+  return failed === "workload"
+    ? new WorkloadError(text)
+    : new WorkerError(failed, text);
+}
+
+/** Returns the error of a stall. It is the workload's if one of its methods was running. */
+function toStallError(seconds: number, method: string | undefined): Error {
+  if (method) return stoppedError(method, seconds);
+  return new WorkerError(
+    "stalled",
+    `nothing happened for ${seconds} s, as in an endless loop (see --stall-seconds)`,
+  );
+}
+
 /** Whether an error says that a worker has made no progress. */
 export function isStall(error: unknown): boolean {
   return error instanceof WorkerError && error.kind === "stalled";
@@ -67,6 +86,8 @@ export class WatchedWorker<Task> {
    * Whether the worker has been loaded, which takes a while on a busy machine.
    */
   #isLoaded = false;
+  /** The method of a user's workload that the worker is running. */
+  #runningMethod: RunningMethod | undefined;
   /** Terminates the worker if it makes no progress. */
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -97,20 +118,14 @@ export class WatchedWorker<Task> {
         clearTimeout(this.#timer);
         this.#onAnswer = undefined; // a late sign of life would start the timer again
       };
-      const fail = (kind: WorkerError["kind"] | "workload", text: string) => {
+      const fail = (error: Error) => {
         finish();
-        reject(
-          kind === "workload"
-            ? new WorkloadError(text)
-            : new WorkerError(kind, text),
-        );
+        reject(error);
       };
       const stalled = () => {
+        const error = toStallError(stallSeconds, this.#runningMethod?.name);
         this.end();
-        fail(
-          "stalled",
-          `nothing happened for ${stallSeconds} s, as in an endless loop (see --stall-seconds)`,
-        );
+        fail(error);
       };
       if (this.#isLoaded) this.#countDown(stallSeconds, stalled);
       this.#onAnswer = (data) => {
@@ -119,7 +134,10 @@ export class WatchedWorker<Task> {
           finish();
           return resolve(data.done as T);
         }
-        if ("failed" in data) return fail(data.failed, data.text);
+        if ("failed" in data) return fail(toError(data));
+        if ("loaded" in data) {
+          this.#runningMethod = new RunningMethod(data.loaded);
+        }
         this.#isLoaded = true; // a worker sends its first message once it is loaded
         this.#countDown(stallSeconds, stalled);
         onProgress(data);
@@ -160,5 +178,6 @@ export class WatchedWorker<Task> {
     this.#worker?.terminate();
     this.#worker = undefined;
     this.#isLoaded = false;
+    this.#runningMethod = undefined;
   }
 }

@@ -72,12 +72,12 @@ posixTest(
       [space.test.nodeIds.length, space.faults.toSorted(), plan.demands.strict],
       [4, ["loss", "partition"], true],
     );
-    const args = words(`-w ${path} --node node.ts --stall-seconds 3`);
+    const args = words(`-w ${path} --node node.ts`);
     const search = await readNodeSearch(
       singleRequest(parseWithoutHelp(SIM, args), args),
     );
     const { challenge, faults } = search.settings.choices;
-    const { nodeIds, nemesis, workloadFile } = challenge!.test;
+    const { nodeIds, nemesis } = challenge!.test;
     assertEquals([nodeIds.length, nemesis, faults], [4, ["partition"], [
       "loss",
     ]]);
@@ -88,8 +88,6 @@ posixTest(
         name,
       );
     }
-    // After the whole time of a stall, the search would blame a node.
-    assertEquals(workloadFile?.checkLimitMs, 2000);
   },
 );
 

@@ -29,17 +29,17 @@ const HISTORY = historyOf({ node: "n2" }, { node: "n1" }, { node: "n2" });
 const READ = { f: "read" };
 const REPLY = { type: "read_ok" };
 
-async function loadText(text: string, checkLimitMs = 60_000) {
+async function loadText(text: string, limitMs = 60_000) {
   const path = join(folderWith({ "mine.js": text }), "mine.js");
   const url = pathToFileURL(path).href;
-  await loadWorkloadFile({ path, url, name: "mine.js", checkLimitMs });
+  await loadWorkloadFile({ path, url, name: "mine.js" }, limitMs);
   return createWorkload("mine.js", OPTIONS);
 }
 
 /** Loads a workload whose further members are on line 3. */
-function load(members: string, checkLimitMs?: number) {
+function load(members: string, limitMs?: number) {
   const text = `export const workload = { ${REQUIRED},\n${members} };`;
-  return loadText(text, checkLimitMs);
+  return loadText(text, limitMs);
 }
 
 /** A call of each method that gets no other method's result. */

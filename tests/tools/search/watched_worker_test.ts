@@ -1,4 +1,6 @@
 import { assertEquals, assertRejects } from "@std/assert";
+import { RunningMethod } from "../../../lib/tools/modules/running_method.ts";
+import { WorkloadError } from "../../../lib/tools/modules/workload_error.ts";
 import {
   type Answer,
   WatchedWorker,
@@ -99,4 +101,24 @@ Deno.test("a silent worker is terminated after single seconds, and the next task
     "error: oops",
     [3, "terminated"],
   ]);
+});
+
+Deno.test("a stall is the workload's error only while one of its methods runs", async () => {
+  using fakes = fakeThreads();
+  const worker = new WatchedWorker("a", 2);
+  const start = () => {
+    const asked = worker.ask("task");
+    const method = new RunningMethod();
+    fakes.threads.at(-1)!.say({ loaded: method.memory });
+    method.during("leakLoad.createUpdate", () => {});
+    return { asked, method };
+  };
+  const inCheck = start();
+  inCheck.method.during("check", fakes.runTimers);
+  const text = "'check' was stopped after 2 s";
+  await assertRejects(() => inCheck.asked, WorkloadError, text);
+
+  const inNode = start();
+  fakes.runTimers();
+  await assertRejects(() => inNode.asked, WorkerError, "nothing happened");
 });

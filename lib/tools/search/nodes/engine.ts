@@ -24,6 +24,7 @@ import {
   type Trial,
 } from "../engine.ts";
 import { rangesText } from "../ranges_text.ts";
+import { WorkloadError } from "../../modules/workload_error.ts";
 import { isStall, type WatchedWorker, WorkerError } from "../watched_worker.ts";
 import type { Workers } from "../workers.ts";
 import { toModuleUrl } from "./load.ts";
@@ -143,7 +144,7 @@ export class NodeEngine implements Engine {
       )
     ).catch((error): ShrinkResult => {
       // A smaller run that stalls is no reason to lose the failure.
-      if (!isStall(error)) throw error;
+      if (!isStall(error) && !(error instanceof WorkloadError)) throw error;
       return { cut: undefined, isCutShort: false };
     });
     if (cut === undefined) return { small: failing, isCutShort };

@@ -2,6 +2,7 @@
  * The simulator's worker: loads nodes and runs simulations, one after the
  * other.
  */
+import { leaveLimitToSearch } from "../../modules/guarded_call.ts";
 import { joinParent } from "../../process/worker_thread.ts";
 import { guardConsole } from "../../report/terminal/safe_console.ts";
 import { type Answer, toFailedAnswer } from "../watched_worker.ts";
@@ -26,5 +27,4 @@ const processGuarded = forbidProcess((why) => {
   throw new Error(`the node ${why}`);
 });
 
-// Tell the search that this worker has loaded.
-send({ alive: undefined });
+send({ loaded: leaveLimitToSearch() });

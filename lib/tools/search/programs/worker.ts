@@ -1,4 +1,5 @@
 /** The worker of `gyre sim --bin`: plays runs, one after the other. */
+import { leaveLimitToSearch } from "../../modules/guarded_call.ts";
 import { loadWorkloadFile } from "../../modules/workload_file.ts";
 import { LockExperiment } from "../../process/lock_experiment.ts";
 import { openMachine } from "../../process/open_machine.ts";
@@ -35,5 +36,4 @@ function sendHeartbeat(): void {
   send({ alive: undefined });
 }
 
-// Tell the search that this worker has loaded.
-send({ alive: undefined });
+send({ loaded: leaveLimitToSearch() });
