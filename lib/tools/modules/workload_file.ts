@@ -53,13 +53,17 @@ export async function loadWorkloadFile(
     const text = errorText(error).replace(AWAITING_FRAMES, "");
     throw new WorkloadError(`it can't be loaded: ${text}`);
   });
-  if (module.workload === undefined) {
+  const { workload: exported } = module;
+  if (exported === undefined) {
     throw new WorkloadError(
       "it exports no 'workload': write export const workload = { generate, request, check }",
     );
   }
-  const create = () => adopt(module.workload, createGuard(limitMs));
-  create(); // reports a missing member before any program is built
+  const guard = createGuard(limitMs);
+  const instantiate = () => guard("workload", () => resolveChecked(exported));
+  const first = instantiate(); // reports a missing member before any program is built
+  const create = () =>
+    adopt(typeof exported === "function" ? instantiate() : first, guard);
   addWorkload(file.name, {
     create,
     isGyreOnly: true,
@@ -68,17 +72,17 @@ export async function loadWorkloadFile(
   return module;
 }
 
-/** Creates the workload of one run, with guards around its methods. */
-function adopt(
-  exported: Workload | (() => Workload),
-  guard: Invoke,
-): Workload {
-  const workload = guard("workload", () => {
-    const created = requireSync(resolveWorkload(exported), "workload");
-    checkWorkload(created);
-    checkMembers(created);
-    return isolateWorkload(created, guard);
-  });
+/** Returns the workload that a file exports, or that its function creates. */
+function resolveChecked(exported: Workload | (() => Workload)): Workload {
+  const workload = requireSync(resolveWorkload(exported), "workload");
+  checkWorkload(workload);
+  checkMembers(workload);
+  return workload;
+}
+
+/** Returns the workload of one run, with guards around the methods of the user's. */
+function adopt(usersWorkload: Workload, guard: Invoke): Workload {
+  const workload = isolateWorkload(usersWorkload, guard);
   const { check, checkForHints, result } = workload;
   return {
     ...workload,
