@@ -29,7 +29,7 @@ import {
 import { listProblems } from "./analysis/problems.ts";
 import type { Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
-import { findRelayedPeer, hasOwnData } from "./own_data.ts";
+import { findTellingNode, hasOwnData } from "./own_data.ts";
 import { maxOperationsOf } from "./selection.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
 
@@ -173,8 +173,8 @@ function blameWithoutCause(run: Case): Blame | undefined {
   const { result } = run;
   // No rule explains a user's finding, so its operations are the clue.
   const named = hasOwnData(run) ? run.operations : [];
-  const relayedPeer = named.length > 0 ? findRelayedPeer(run) : undefined;
-  const nodeOfProblem = relayedPeer ?? listProblems(result)[0]?.nodes?.[0];
+  const tellingNode = named.length > 0 ? findTellingNode(run) : undefined;
+  const nodeOfProblem = tellingNode ?? listProblems(result)[0]?.nodes?.[0];
   const nodeWithStacks = result.stacks?.[0]?.node;
   const node = result.looping ?? nodeOfProblem ?? nodeWithStacks ??
     findNodeInSetUp(result);

@@ -79,9 +79,13 @@ export function markFailure(run: BlamedCase): Mark[] {
   ]
     .filter(({ m }) => chosen.has(m));
   const marksByMessage = groupBy(marks, ({ m }) => m);
-  return [...marksByMessage.values()].map((group) =>
-    mergeMarks(group, run, copiesOf)
-  );
+  return [...marksByMessage.values()]
+    .map((group) => mergeMarks(group, run, copiesOf))
+    // A message that has its own row must not be counted again.
+    .map((merged) => ({
+      ...merged,
+      alike: merged.alike?.filter((m) => !chosen.has(m)),
+    }));
 }
 
 /**
@@ -127,7 +131,7 @@ function mergeMarks(
   const markWithAlike = marks.find((given) => given.alike?.length);
   // The repeats of a write's copy are only a leader's routine.
   const repeats = role === "copy" ? [] : copiesOf(m);
-  const alike = markWithAlike?.alike ?? repeats.filter((copy) => copy !== m);
+  const alike = markWithAlike?.alike ?? repeats;
   return { m, role, labels, operation: operation?.index, alike };
 }
 

@@ -64,8 +64,22 @@ export function listLossesAndRetries(table: MessageTable): number[][] {
   });
 }
 
+/**
+ * Returns a node that says more about a finding than the one with the wrong result. A node
+ * that has missed a reply comes first, because its reaction shows only in its own counts.
+ */
+export function findTellingNode(subject: Subject): string | undefined {
+  const { operations, table } = subject;
+  const lostCalls = table.internal.filter(isLost)
+    .map((lost) => table.at(lost.request) ?? lost);
+  const waiting = operations.find((entry) =>
+    lostCalls.some((call) => isSentWhileServing(call, entry, table))
+  );
+  return waiting?.node ?? findRelayedPeer(subject);
+}
+
 /** Returns the peer whose reply a node has passed on unchanged, as the wrong result. */
-export function findRelayedPeer(
+function findRelayedPeer(
   { operations: [wrong], table }: Subject,
 ): string | undefined {
   const reply = wrong && table.replyTo(wrong);

@@ -38,6 +38,7 @@ async function play(
   count: number,
   program = forwards,
   members: Partial<Workload> = {},
+  faults = LOSES_FIRST_REPLY,
 ) {
   const workload: Workload = {
     generate: () => ({ f: "pay", key: "a" }),
@@ -61,7 +62,7 @@ async function play(
   ));
   const options = optionsOf("-w echo --node-count 2", {
     workload: "own.ts",
-    script: { requests, faults: LOSES_FIRST_REPLY },
+    script: { requests, faults },
     timeLimitMs: 200 * count,
     recoveryMs: 10,
   });
@@ -114,10 +115,31 @@ Deno.test("own data: the blame passes to a peer only if the wrong reply is that 
     const handle = forwards(node);
     return async (body, src) => ({ ...await handle(body, src), by: node.id });
   };
-  const relayed = examined(await play(1));
+  const relayed = examined(await play(1, forwards, {}, []));
   assertEquals(relayed.blame?.node, "n1");
   assertEquals(relayed.filter.operations?.length, 2);
-  assertEquals(examined(await play(1, changesReply)).blame?.node, "n0");
+  const changed = examined(await play(1, changesReply, {}, []));
+  assertEquals(changed.blame?.node, "n0");
+});
+
+Deno.test("own data: the blame stays with a node that has missed a reply", async () => {
+  assertEquals(examined(await play(1)).blame?.node, "n0");
+});
+
+Deno.test("own data: each call is shown or counted once, and different values are never folded", async () => {
+  const values = [1, 2, 3, 3, 4, 5];
+  const writes: FakeProgram = (node) => async ({ type }) => {
+    for (const value of type === "pay" ? values : []) {
+      await node.call("lin-kv", { type: "write", key: "a", value });
+    }
+    return {};
+  };
+  const { marks, table } = examined(await play(1, writes, {}, []));
+  const represented = marks.flatMap(({ m, alike = [] }) => {
+    const { body } = table.at(m)!;
+    return body.type === "write" ? [m, ...alike].map(() => body["value"]) : [];
+  });
+  assertEquals(represented.toSorted(), values);
 });
 
 Deno.test("own data: the first lead is the code that waited for the lost reply", async () => {

@@ -285,8 +285,10 @@ function foldGroup(
 /**
  * Returns a key that is equal for similar calls. They have the same sender, type
  * and error, and their keys differ only in numbers, like "log-1" and "log-2".
+ * In a user's workload any value may matter, so calls and replies must be the same.
  */
 function toSimilarityKey(call: TracedMessage, table: MessageTable): string {
+  if (hasOwnData({ table })) return toExchangeKey(call, table);
   const keyWithoutNumbers = canonical(call.body["key"]).replace(/\d+/g, "");
   const errorCode = table.errorOf(call)?.["code"];
   return canonical([call.src, call.body.type, keyWithoutNumbers, errorCode]);
