@@ -20,6 +20,7 @@ import {
 } from "../../util/exact_json.ts";
 import { requireSync } from "../../util/require_sync.ts";
 import { createGuard } from "./guarded_call.ts";
+import { limitFollowUps } from "./limit_follow_ups.ts";
 import { errorText } from "./own_frames.ts";
 import { WorkloadError } from "./workload_error.ts";
 import { checkMembers } from "./workload_types.ts";
@@ -83,7 +84,7 @@ function resolveChecked(exported: Workload | (() => Workload)): Workload {
 /** Returns the workload of one run, with guards around the methods of the user's. */
 function adopt(usersWorkload: Workload, guard: Invoke): Workload {
   const workload = isolateWorkload(usersWorkload, guard);
-  const { check, checkForHints, result } = workload;
+  const { check, checkForHints, followUp, result } = workload;
   return {
     ...workload,
     // A program may rightly answer after a long partition.
@@ -96,6 +97,7 @@ function adopt(usersWorkload: Workload, guard: Invoke): Workload {
       const reply = toPlainNumbers(exactReply);
       return result ? result(operation, reply) : reply["value"];
     },
+    followUp: followUp && limitFollowUps(followUp),
     check: (history) => withNodes(check(history), history),
     checkForHints: (history) =>
       withNodes(checkForHints?.(history) ?? [], history),

@@ -225,3 +225,20 @@ test("workload file: the defaults demand nothing of a program that the file does
   );
   assert(isGyreOnlyWorkload("mine.js"));
 });
+
+test("workload file: follow-ups that never end are the workload's error, but many short chains are not", async () => {
+  /** Plays the chain of one operation, and returns its length. */
+  function playChain({ followUp }: Workload, value: number) {
+    const waiting: unknown[] = [value];
+    let length = 0;
+    for (; waiting.length > 0; length++) {
+      const entry = { ...HISTORY[0]!, value: waiting.shift() };
+      waiting.push(...followUp!(entry, client("c1")).map(({ value }) => value));
+    }
+    return length - 1;
+  }
+  const workload = await load(`followUp: ({ value }) =>
+    value === 0 ? [] : [{ f: "read", value: 0 }, { f: "read", value: value - 1 }]`);
+  assertEquals([1000, 1000].map((n) => playChain(workload, n)), [2000, 2000]);
+  assertThrows(() => playChain(workload, -1), WorkloadError, "more than 2000");
+});
