@@ -97,7 +97,7 @@ function adopt(usersWorkload: Workload, guard: Invoke): Workload {
       const reply = toPlainNumbers(exactReply);
       return result ? result(operation, reply) : reply["value"];
     },
-    followUp: followUp && limitFollowUps(followUp),
+    ...followUp && { followUp: limitFollowUps(followUp) },
     check: (history) => withNodes(check(history), history),
     checkForHints: (history) =>
       withNodes(checkForHints?.(history) ?? [], history),
