@@ -231,6 +231,16 @@ Deno.test("shrinking in real time draws its cuts from the seed, and keeps the sm
   ]);
 });
 
+Deno.test("shrinking keeps all nodes for the workload of a file, whose check may rely on them", async () => {
+  const workloadFile = { path: "own.ts", name: "own.ts", url: "" };
+  for (const shrink of [shrinkRun, shrinkAtOnce]) {
+    const { first, tried, context } = failingWith([4]);
+    await shrink({ ...WHOLE, workloadFile }, first, context);
+    const counts = tried.map((cut) => listKeptParts(WHOLE, cut).nodes.length);
+    assertEquals(new Set(counts), new Set([WHOLE.nodeIds.length]));
+  }
+});
+
 Deno.test("no cut is tried once the time is over", async () => {
   const { first, tried, context } = failingWith([4]);
   for (const shrink of [shrinkRun, shrinkAtOnce]) {

@@ -1,5 +1,6 @@
 /** The engine for programs in virtual time, with made-up runs. */
 import { assert, assertEquals, assertRejects } from "@std/assert";
+import { WorkloadError } from "../../../../lib/tools/modules/workload_error.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
 import { Dropped, unlessDropped } from "../../../../lib/tools/search/engine.ts";
 import type { ScriptedRun } from "../../../../lib/tools/search/programs/draw_run.ts";
@@ -226,4 +227,13 @@ Deno.test("a warm-up ignores final reads, and ends after wrong output", async ()
     { waitMs: 0, succeeded: [], periodMs: 5, hasPeerMessages: false },
     1,
   ]);
+});
+
+Deno.test("a workload's error in a smaller run doesn't lose the failure", async () => {
+  const { engine } = engineWith(({ script }) => {
+    if (script.requests.length < 3) throw new WorkloadError("too short");
+    return FAILS;
+  });
+  const { small } = await engine.shrink(await engine.play(TRIAL), LIMITS);
+  assertEquals(small.cut.requests?.length, 3);
 });
