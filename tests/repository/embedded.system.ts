@@ -36,12 +36,15 @@ Deno.test("Python passes ruff format, ruff check and mypy --strict", async () =>
     "tests/fixtures/races",
     "tests/fixtures/raft",
     "bench/peers",
-    "examples/seats/python",
   ]
     .map((path) => fileURLToPath(new URL(path, root)));
   await run("ruff format --no-cache --diff", ...others);
   await run("ruff check --no-cache", ...others);
   await run("mypy --cache-dir=/dev/null .");
+  // The examples don't run inside users' interpreters, and so may use the latest Python.
+  const examples = fileURLToPath(new URL("examples/seats/python", root));
+  await run("ruff format --no-cache --target-version py315 --diff", examples);
+  await run("ruff check --no-cache --target-version py315", examples);
 });
 
 Deno.test("Go passes gofmt and go vet", async () => {

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A faulty solution. If a seat's home node doesn't reply, another node sells the seat."""
+"""A faulty solution. If the home node doesn't reply, another node sells the seat."""
 
 import asyncio
 

@@ -141,7 +141,7 @@ for (const [name, gyre] of Object.entries(BUILT)) {
       "node.ts",
       "--stall-seconds=3",
     );
-    assertStringIncludes(loops.stderr, "'check' was stopped after 2 s");
+    assertStringIncludes(loops.stderr, "'check' was stopped after 3 s");
     assertEquals([throws.code, loops.code], [3, 3]);
   });
 
