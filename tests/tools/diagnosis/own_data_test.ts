@@ -2,6 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Workload } from "../../../lib/testing/maelstrom/workload.ts";
 import { addWorkload } from "../../../lib/testing/maelstrom/workloads.ts";
+import { listLossesAndRetries } from "../../../lib/tools/diagnosis/own_data.ts";
 import { TestRun } from "../../../lib/tools/runner/run.ts";
 import type { Script } from "../../../lib/tools/runner/script.ts";
 import { findLeads } from "../../../lib/tools/source_lines/leads.ts";
@@ -147,4 +148,20 @@ Deno.test("own data: the first lead is the code that waited for the lost reply",
   assert(typeof lead === "object" && "verb" in lead);
   const { verb, message: { src, body } } = lead;
   assertEquals([verb, src, body.type], ["awaited", "n0", "pay"]);
+});
+
+Deno.test("own data: the retry of a lost exchange is the next call with the same content", async () => {
+  const asksTwice: FakeProgram = (node) => async ({ type }) => {
+    if (node.id === "n1" || type !== "pay") return {};
+    for (const value of [1, 2, 1, 1]) {
+      await Promise.race([node.call("n1", { type, value }), node.sleep(100)]);
+    }
+    return {};
+  };
+  const { table } = examined(await play(1, asksTwice));
+  const calls = table.internal.filter(({ src }) => src === "n0");
+  assertEquals(
+    listLossesAndRetries(table).map(([m]) => m),
+    [calls[0]!.m, calls[2]!.m],
+  );
 });

@@ -242,3 +242,15 @@ test("workload file: follow-ups that never end are the workload's error, but man
   assertEquals([1000, 1000].map((n) => playChain(workload, n)), [2000, 2000]);
   assertThrows(() => playChain(workload, -1), WorkloadError, "more than 2000");
 });
+
+test("workload file: a finding may name any keys and values", async () => {
+  const finding = {
+    check: "a",
+    outcome: "fail",
+    text: "",
+    keys: [1],
+    values: [{}],
+  };
+  const workload = await load(`check: () => [${JSON.stringify(finding)}]`);
+  assertEquals<unknown>(workload.check(HISTORY), [finding]);
+});
