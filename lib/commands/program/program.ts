@@ -36,6 +36,7 @@ import {
   commandForProgram,
   problemWithProgram,
 } from "../../tools/process/program_file.ts";
+import { skipShim } from "../../tools/process/shims/skip_shim.ts";
 import { UsageError } from "../../util/command_line.ts";
 
 /** The variables that list the folders of a program's imports. */
@@ -104,9 +105,29 @@ export function resolveProgram(
     );
   }
   const env = givenEnv ? withAbsolutePaths(givenEnv) : undefined;
-  const program = findCommand({ bin, path: realPath(bin), args, env });
-  removeStaleCaches([bin, ...args], { ...process.env, ...env, ...program.env });
-  return env ? { ...program, env: { ...env, ...program.env } } : program;
+  const named = { bin, path: realPath(bin), args, env };
+  const found = findCommand(named);
+  const program = withoutShim(
+    env ? { ...found, env: { ...env, ...found.env } } : found,
+    named,
+  );
+  removeStaleCaches([bin, ...args], { ...process.env, ...program.env });
+  return program;
+}
+
+/** Starts a program's interpreter directly, if a version manager's shim would start it. */
+function withoutShim(program: Program, { bin, path }: NamedProgram): Program {
+  const direct = skipShim(program, path);
+  if (direct === undefined) return program;
+  const { dependsOnFolder, ...command } = direct;
+  if (!dependsOnFolder || program.warning) return { ...program, ...command };
+  return {
+    ...program,
+    ...command,
+    warning: `starting ${bin} with ${direct.bin}, which its project selects`,
+    forMaelstrom:
+      "Maelstrom starts nodes in another folder, so it needs that interpreter first in the PATH",
+  };
 }
 
 /** Makes the folders in {@linkcode IMPORT_PATHS} absolute, because nodes start in a temporary folder. */

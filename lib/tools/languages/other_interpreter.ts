@@ -4,7 +4,7 @@
  * locks in an interpreter aren't the user's.
  */
 import { extname, posix } from "node:path";
-import type { Launch, Runtime, ScriptFile } from "./runtime.ts";
+import type { Launch, Question, Runtime, ScriptFile } from "./runtime.ts";
 import { betweenThreads } from "./shared/blind_spots.ts";
 import { changedCollectionFix } from "./shared/changed_collection.ts";
 import { notInPath, shownPath } from "./shared/program_errors.ts";
@@ -27,6 +27,10 @@ const OTHER_SCRIPT = new RegExp(
 /** An exception of Ruby has its place, its message and its class in one line. */
 const EXCEPTION = /^\S.*:\d+:in .* \([A-Z][\w:]*\)$/;
 
+/** Prints Ruby's answer to a {@linkcode Question}. */
+const RUBY_ANSWER =
+  `print ["", RbConfig.ruby, *ENV.map { |pair| pair.map(&:b).join("=") }, ""].map(&:b).join("\\0")`;
+
 /** The runtime that these languages share. */
 export const otherInterpreter: Runtime = {
   name: "another interpreter",
@@ -45,6 +49,7 @@ export const otherInterpreter: Runtime = {
     interpreter: ["ruby"],
     launch,
   },
+  questionFor,
   errors: {
     find: (log) =>
       log.flatMap((text, at) =>
@@ -59,6 +64,17 @@ export const otherInterpreter: Runtime = {
     }],
   },
 };
+
+/** Of these interpreters, Gyre starts only Ruby without its shim. */
+function questionFor(
+  name: string,
+  nodeArgs: readonly string[],
+): Question | undefined {
+  if (name !== "ruby") return undefined;
+  // RubyGems would take most of the time.
+  const args = ["--disable-gems", "-rrbconfig", "-e", RUBY_ANSWER];
+  return { interpreter: name, args, nodeArgs };
+}
 
 /** Starts a script with the interpreter of its first line, or else with that of its extension. */
 function launch(

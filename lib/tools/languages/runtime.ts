@@ -26,6 +26,13 @@ export interface Runtime {
   compiler?: Compiler;
   /** Starts scripts that the system can't start. */
   scripts?: Scripts;
+  /**
+   * Returns the question for a program that starts the language's interpreter,
+   * so that Gyre can start that without a version manager's shim.
+   *
+   * @param name The program's name, without its folder.
+   */
+  questionFor?(name: string, args: readonly string[]): Question | undefined;
   /** Finds the programs of projects that Gyre doesn't build. */
   projects?: Projects;
   /** Returns the source files of a program that the user has built, as its compiler has listed them. */
@@ -264,6 +271,27 @@ export interface Scripts {
    * Its name may stand for a shim or a launcher.
    */
   printsPath?: string;
+}
+
+/**
+ * Makes an interpreter print its own path, and then each of its variables as
+ * NAME=VALUE. A NUL precedes the first of these texts, and follows each.
+ */
+export interface Question {
+  /** The name by which the program finds the interpreter in the PATH. */
+  interpreter: string;
+  /** Whether the program is itself a launcher, such as uv, and so need not be a shim. */
+  isLauncher?: boolean;
+  /** The program's arguments that ask the question. */
+  args: readonly string[];
+  /** The arguments with which the interpreter itself starts the node. */
+  nodeArgs: readonly string[];
+  /** The variables that the question needs. They are no part of the answer. */
+  env?: Variables;
+  /** Returns `false` if some variables of a node would make the answer wrong. */
+  accepts?(env: Variables): boolean;
+  /** Writes the question's files into a temporary folder, and returns the variables that load them. */
+  install?(folder: string): Variables;
 }
 
 /** The settings with which a script finds the modules of its project. */

@@ -3,6 +3,7 @@ import { lstatSync, statSync } from "node:fs";
 import { delimiter, extname, join } from "node:path";
 import process from "node:process";
 import { orElse } from "../../util/or_else.ts";
+import type { Variables } from "../languages/runtime.ts";
 import { system } from "../system/system.ts";
 
 /**
@@ -11,10 +12,18 @@ import { system } from "../system/system.ts";
  * @param name The program's name, such as "python3".
  */
 export function findProgram(name: string): string | undefined {
-  const directories = (process.env["PATH"] ?? "").split(delimiter);
+  return listCandidates(name, process.env).find(isFile);
+}
+
+/** Returns all programs with a name in the PATH of an environment, in its order. */
+export function findPrograms(name: string, env: Variables): string[] {
+  return listCandidates(name, env).filter(isFile);
+}
+
+function listCandidates(name: string, env: Variables): string[] {
+  const directories = (env["PATH"] ?? "").split(delimiter);
   return directories
-    .flatMap((directory) => listSpellings(join(directory, name)))
-    .find(isFile);
+    .flatMap((directory) => listSpellings(join(directory, name)));
 }
 
 /**

@@ -20,6 +20,7 @@ import {
   problemWithProgram,
   splitShebang,
 } from "./program_file.ts";
+import { isShim } from "./shims/recognize.ts";
 
 /** The advice on how to let Maelstrom start a script on Windows. */
 const WINDOWS_ADVICE = "a .cmd file that starts it";
@@ -249,6 +250,8 @@ function locate(name: string): string | undefined {
   const path = findProgram(name) ?? ownPath;
   const printsPath = findLanguageRunBy(name)?.printsPath;
   if (path === undefined || printsPath === undefined) return path;
+  // `skipShim` asks a known shim later, and for the environment, too.
+  if (isShim(path)) return path;
   const reported = askForPath(path, printsPath);
   if (reported) return reported;
   // Without Python, Windows has a program of that name that only points to the

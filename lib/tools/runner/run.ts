@@ -155,7 +155,8 @@ export class TestRun {
    * @param machine Runs the program. The test closes it.
    */
   constructor(options: TestOptions, machine: Machine, output: TestOutput) {
-    registerSecrets(options.env); // a search runs its tests in other threads
+    // A search runs its tests in other threads.
+    registerSecrets((options.named ?? options).env);
     this.#options = options;
     this.#machine = machine;
     this.#time = machine.time;

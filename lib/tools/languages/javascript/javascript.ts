@@ -10,6 +10,7 @@ import { staleBuildOf } from "./compiled.ts";
 import { launch } from "./launch.ts";
 import { STARTS_NODE } from "./node_module.ts";
 import { observer } from "./observer.ts";
+import { questionFor } from "./question.ts";
 import { probe } from "./probe.ts";
 import { projects } from "./project.ts";
 
@@ -67,6 +68,7 @@ export const javascript: Runtime = {
     interpreter: ["node"],
     launch,
   },
+  questionFor,
   projects: { ...projects, staleBuildOf },
   variables,
   errors: { find: findErrors, inThread: LIBRARY_ERROR },

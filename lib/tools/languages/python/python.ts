@@ -29,6 +29,7 @@ import { findOwnHold, FUNCTION_START } from "./held_lock.ts";
 import { importRootOf } from "./imports.ts";
 import { isLibrary } from "./libraries.ts";
 import { probe } from "./probe.ts";
+import { INTERPRETER, questionFor } from "./question.ts";
 import { changedCollectionFix } from "../shared/changed_collection.ts";
 
 /** A frame of a traceback, or of `faulthandler`. */
@@ -75,7 +76,7 @@ const GAP_SPOTS: Readonly<Record<PauseGap, BlindSpot>> = {
 export const python: Runtime = {
   name: "Python",
   sources: { endings: ["py"], isCompiled: false, lineBreak: ANY_NEWLINE },
-  recognizes: ({ name }) => /^(python|pypy)[\d.]*t?$/i.test(name),
+  recognizes: ({ name }) => INTERPRETER.test(name),
   blindSpots,
   scripts: {
     files: /\.py$/,
@@ -93,6 +94,7 @@ export const python: Runtime = {
     printsPath:
       "import os, sys; os.write(1, b'\\n' + os.fsencode(sys.executable))",
   },
+  questionFor,
   variables,
   errors: {
     find: findErrors,

@@ -52,7 +52,9 @@ export function spawn({ argv, env, cwd, fds }: Command): number {
   const allSignals = new Uint8Array(STRUCT_SIZE).fill(0xff);
   const words = encodeTextList(["sh", "-c", SCRIPT, "sh", ...argv]);
   const variables = encodeTextList(
-    Object.entries(env).map((pair) => pair.join("=")),
+    Object.entries(env).flatMap(([name, value]) =>
+      value === undefined ? [] : `${name}=${value}`
+    ),
   );
   const pid = new Uint8Array(4);
   // The child inherits this thread's personality, which is restored afterwards.
