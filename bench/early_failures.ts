@@ -2,24 +2,18 @@
 import { fileURLToPath } from "node:url";
 import { mainOf } from "./commit.ts";
 import { type Benchmark, IN_ALL, type Sample, type Suite } from "./harness.ts";
+import { MAIN, timeGyre } from "./time_gyre.ts";
 
 /** The last release that ran each test to its end. */
 const BASE = "31faded";
-const pathOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
+const BIN = fileURLToPath(new URL("peers/early_mistakes.py", import.meta.url));
 
 async function measure(main: string, args: string[]): Promise<Sample> {
-  const cwd = Deno.makeTempDirSync({ prefix: "bench-early-" });
-  const bin = pathOf("peers/early_mistakes.py");
-  const start = performance.now();
-  const { code, stdout } = await new Deno.Command(Deno.execPath(), {
-    args: ["run", "-A", main, "test", ...args, "--bin", bin],
-    cwd,
-  }).output();
-  const seconds = (performance.now() - start) / 1000;
-  Deno.removeSync(cwd, { recursive: true });
-  const text = new TextDecoder().decode(stdout);
-  if (code !== 1) throw new Error(`expected a failure:\n${text}`);
-  const hasLines = /early_mistakes\.py:\d+/.test(text);
+  const { seconds, stdout } = await timeGyre(["test", ...args, "--bin", BIN], {
+    main,
+    codes: [1],
+  });
+  const hasLines = /early_mistakes\.py:\d+/.test(stdout);
   return {
     "time, s": seconds,
     [`runs with lines, ${IN_ALL}`]: Number(hasLines),
@@ -34,7 +28,7 @@ function failure(args: string[]): Benchmark {
     variants: [BASE, "this checkout"],
     base: BASE,
     run(variant) {
-      const main = variant === BASE ? mainOf(BASE) : pathOf("../main.ts");
+      const main = variant === BASE ? mainOf(BASE) : MAIN;
       return measure(main, args);
     },
   };

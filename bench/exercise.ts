@@ -1,9 +1,8 @@
 /** Compares a search with a workload's file to one with the built-in workload that it copies. */
-import { fileURLToPath } from "node:url";
 import type { Benchmark, Sample, Suite } from "./harness.ts";
+import { timeGyre } from "./time_gyre.ts";
 
 const BUILT_IN = "built in";
-const pathOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
 /** A search with a built-in workload sends no probes, so the file has none either. */
 const FILE = `import { uniqueIdsWorkload } from "@gyre/node/sim";
@@ -20,19 +19,9 @@ for count, line in zip(itertools.count(), sys.stdin):
 `;
 
 async function measure(args: string[]): Promise<Sample> {
-  const cwd = Deno.makeTempDirSync({ prefix: "bench-exercise-" });
-  Deno.writeTextFileSync(`${cwd}/ids.ts`, FILE);
-  Deno.writeTextFileSync(`${cwd}/node.ts`, NODE);
-  Deno.writeTextFileSync(`${cwd}/main.py`, PROGRAM);
-  const start = performance.now();
-  const { code, stdout } = await new Deno.Command(Deno.execPath(), {
-    args: ["run", "-A", pathOf("../main.ts"), "sim", ...args],
-    cwd,
-  }).output();
-  const seconds = (performance.now() - start) / 1000;
-  Deno.removeSync(cwd, { recursive: true });
-  const text = new TextDecoder().decode(stdout);
-  if (code !== 0) throw new Error(`expected a pass:\n${text}`);
+  const { seconds } = await timeGyre(["sim", ...args], {
+    files: { "ids.ts": FILE, "node.ts": NODE, "main.py": PROGRAM },
+  });
   return { "time, s": seconds };
 }
 

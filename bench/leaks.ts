@@ -1,13 +1,11 @@
 /** Measures the time that `gyre leaks` takes for correct nodes. */
-import { fileURLToPath } from "node:url";
-import { outcome } from "../tests/support/outcome.ts";
 import { CASES } from "../tests/fixtures/leaks/nodes.ts";
 import { mainOf } from "./commit.ts";
 import type { Benchmark, Suite } from "./harness.ts";
+import { MAIN, timeGyre } from "./time_gyre.ts";
 
 /** The last release that delayed no replies. */
 const BASE = "674ccfe";
-const MAIN = fileURLToPath(new URL("../main.ts", import.meta.url));
 const NODES = [
   "go/fixed",
   "rust/fixed",
@@ -24,15 +22,8 @@ function benchmarkOf(name: string, args: () => string[]): Benchmark {
     base: BASE,
     async run(variant) {
       const main = variant === BASE ? mainOf(BASE) : MAIN;
-      const words = ["run", "-A", main, "leaks", "--seed=1", ...args()];
-      const cwd = Deno.makeTempDirSync({ prefix: "bench-leaks-" });
-      const start = performance.now();
-      const { code, stdout } = await outcome([Deno.execPath(), ...words], {
-        cwd,
-      });
-      const seconds = (performance.now() - start) / 1000;
-      Deno.removeSync(cwd, { recursive: true });
-      if (code !== 0) throw new Error(`expected a pass:\n${stdout}`);
+      const words = ["leaks", "--seed=1", ...args()];
+      const { seconds } = await timeGyre(words, { main });
       return { "time, s": seconds };
     },
   };

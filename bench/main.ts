@@ -56,6 +56,10 @@ const SUITES: Record<string, [string, () => Promise<{ default: Suite }>]> = {
     "gyre test, beside Maelstrom if MAELSTROM names it",
     () => import("./gyre_test.ts"),
   ],
+  languages: [
+    "the CPU time of each command in each language, beside its floor",
+    () => import("./languages/suite.ts"),
+  ],
   early: [
     "the time until an early failure and its lines; needs Python",
     () => import("./early_failures.ts"),

@@ -55,7 +55,13 @@ Deno.test("Go passes gofmt and go vet", async () => {
 });
 
 Deno.test("the solutions in Go pass gofmt and go vet", async () => {
-  for (const path of ["tests/end_to_end/mutants/go", "examples/seats/go"]) {
+  for (
+    const path of [
+      "bench/peers/spread",
+      "examples/seats/go",
+      "tests/end_to_end/mutants/go",
+    ]
+  ) {
     const run = runnerIn(fileURLToPath(new URL(path, root)));
     assertEquals(await run("gofmt -d ."), "");
     await run("go vet ./...");
