@@ -72,6 +72,20 @@ export interface RunContext {
   core?: number | undefined;
   /** Reports that the nodes have started, so that their load on the machine can be measured. */
   started(): void;
+  /** The short search of a watch, if it runs at the same time. It must end before the task prints its verdict. */
+  sideSearch?: SideSearch | undefined;
+}
+
+/** A short search in real time that runs beside a test. */
+export interface SideSearch {
+  /** Resolves when the search has printed its verdict and ended its nodes. */
+  readonly ended: Promise<void>;
+  /** The failure that the search has found, once it has ended. */
+  readonly finding: CommandResult | undefined;
+  /** Ends the search early, unless it has found a failure. */
+  stop(): void;
+  /** Runs the search again if `stop` has cut it short. */
+  makeUp(): Promise<void>;
 }
 
 /**
@@ -138,11 +152,13 @@ export interface Output {
   isWatched: boolean;
 }
 
-/** A task after the short search of a watch. */
+/** A task whose short search has ended, or runs beside it. */
 export interface Searched<Options> {
   task: Task<Options>;
   /** The failure that the search has found, if any. */
   finding?: CommandResult | undefined;
+  /** The search, if it is still running. */
+  sideSearch?: SideSearch;
 }
 
 /** The usual exit code for each grade. */
@@ -197,12 +213,15 @@ export interface ChallengeCommand<T extends Flags, Options> {
   watch?(parsed: Arguments<T>, typed: readonly string[]): Promise<void>;
   /** Is set if a watch has started the command. A round is the work after one change of the source. */
   round?: Round | undefined;
-  /** Runs the short search with which a round begins, and prints its result. */
+  /**
+   * Runs the short search of a round, and prints its result. If `mayOverlap` is set, the
+   * caller runs the task next, and a search in real time may go on beside it.
+   */
   search?:
     | ((
       task: Task<Options>,
       workshop: Workshop,
-      output: Output,
+      output: Output & { mayOverlap?: boolean },
     ) => Promise<Searched<Options>>)
     | undefined;
   /**

@@ -16,6 +16,7 @@ import { singleRequest } from "./arguments.ts";
 import type {
   ChallengeCommand,
   Output,
+  SideSearch,
   Task,
   TaskResult,
   Workshop,
@@ -58,7 +59,7 @@ export function chooseOutput<T extends Flags, Options>(
 
 /**
  * Runs a task `count` times, or until a run doesn't pass, and prints each verdict.
- * In a watch, a short search over seeds comes first.
+ * In a watch, a short search over seeds comes first, or runs beside the first run.
  *
  * @returns The last result, and the finding of that search.
  */
@@ -70,19 +71,45 @@ export async function runAndPrint<T extends Flags, Options>(
 ): Promise<
   { result: TaskResult<Options>; finding: CommandResult | undefined }
 > {
-  const searched = await command.search?.(prepared, workshop, output);
-  const task = searched?.task ?? prepared;
-  const finding = searched?.finding;
-  const abridge = (result: CommandResult) =>
-    finding && !output.isVerbose ? abridgeBelow(finding, result) : undefined;
+  const searched = await command.search?.(prepared, workshop, {
+    ...output,
+    mayOverlap: true,
+  });
+  const { task = prepared, sideSearch } = searched ?? {};
+  const getFinding = () => searched?.finding ?? sideSearch?.finding;
+  const abridge = (result: CommandResult) => {
+    const finding = getFinding();
+    if (!finding || output.isVerbose) return undefined;
+    return abridgeBelow(finding, result);
+  };
   const report = (result: CommandResult) =>
     recordResult(command.round, "test", task.name ?? "", result);
+  let next = sideSearch ? besideSearch(command, sideSearch) : command;
   for (let runsLeft = task.count ?? 1;; runsLeft--) {
-    const result = await runWithVerdict(command, task, output, abridge, report);
-    if (result.ending.grade !== "valid" || runsLeft === 1) {
-      return { result, finding };
-    }
+    const result = await runWithVerdict(next, task, output, abridge, report);
+    next = command;
+    const hasPassed = result.ending.grade === "valid";
+    if (hasPassed) await sideSearch?.makeUp();
+    if (!hasPassed || runsLeft === 1) return { result, finding: getFinding() };
   }
+}
+
+/** Returns a command whose run knows the search beside it, and never ends before that search. */
+function besideSearch<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  sideSearch: SideSearch,
+): ChallengeCommand<T, Options> {
+  return {
+    ...command,
+    async run(options, context) {
+      try {
+        return await command.run(options, { ...context, sideSearch });
+      } finally {
+        sideSearch.stop(); // it is still running only after an error or an interruption
+        await sideSearch.ended;
+      }
+    },
+  };
 }
 
 /**

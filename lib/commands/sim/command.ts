@@ -127,7 +127,7 @@ async function search(
       commandWith,
       searchWith: (flags) => commandWith({ ...NOT_SEARCHED, ...flags }),
       signal,
-      progress: createProgress(context),
+      progress: plan.precedesTest ? context.progress : createProgress(context),
       announce: (lines) => early.announce(lines),
     }).run().finally(() => early.cancel());
     // Without a run to show, as after a pass, the search has returned the whole result.
@@ -181,7 +181,7 @@ function concludeFound(
     invocation,
     observe,
   });
-  return conclude(run, context);
+  return conclude({ ...run, isWatched: plan.precedesTest ?? false }, context);
 }
 
 /** Returns the error to show for a failed worker. After a stall, it adds advice to the message. */

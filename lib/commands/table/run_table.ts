@@ -28,7 +28,7 @@ import { isWorthSaving, save } from "../saved/requests.ts";
 import { createRows } from "./create_rows.ts";
 import { createPreparer } from "./prepare_rows.ts";
 import { printTable } from "./print_table.ts";
-import { type EndedRow, hasEnded, type Row } from "./row.ts";
+import { type EndedRow, hasEnded, hasValidTest, type Row } from "./row.ts";
 import { createJsonPrinter } from "./row_json.ts";
 import { RowThreads } from "./row_threads.ts";
 import { runRows } from "./run_rows.ts";
@@ -114,12 +114,20 @@ class TableRun<T extends Flags, Options> {
     const tasks = await prepare(ordered);
     const printEnded = this.#createPrinter();
     const view = createView(rows);
+    // A search in real time takes many seconds, so it must not hold up the tests.
+    const isSearchedLater = (row: Row) => !tasks.get(row)?.test?.pace;
     await interruptibly(async (signal) => {
       onAbort(signal, () => view.print(() => console.error(STOPPING)));
       await dropUnsolved(tasks, signal);
       if (!signal.aborted) this.#saveIfAsked();
-      await this.#search(searched, tasks, signal);
+      const searchedFirst = searched.filter((row) => !isSearchedLater(row));
+      await this.#search(searchedFirst, tasks, signal);
       await this.#runTasks(tasks, view, printEnded, signal);
+      view.close(); // a search prints where the rows' progress was
+      const passed = searched.filter((row) =>
+        hasEnded(row) && hasValidTest(row)
+      );
+      await this.#search(passed.filter(isSearchedLater), tasks, signal);
     }).finally(() => view.close());
 
     for (const row of rows) row.result ??= NOT_RUN;
@@ -169,7 +177,7 @@ class TableRun<T extends Flags, Options> {
     console.error(`${this.#command.line.name}: ${text}`);
   }
 
-  /** In a watch, runs the short search that precedes the test of each row. */
+  /** In a watch, runs the short search of each row. */
   #search(
     rows: readonly Row[],
     tasks: Map<Row, Task<Options>>,

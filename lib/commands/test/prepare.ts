@@ -67,6 +67,7 @@ export async function prepareTest(
     invocation: { ...invocation, otherCommands },
     round,
     triesVirtualTime,
+    skipsSearch: chosenTime === "real-time",
   };
   return createTask(
     round?.isSeedDrawn ? withSplittingSeed(graded) : graded,

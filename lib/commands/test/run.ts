@@ -36,6 +36,7 @@ import { TEST } from "../test_options/flags.ts";
 import { randomSeed, type TestCommand } from "../test_options/options.ts";
 import { canShrink } from "./can_shrink.ts";
 import type { SampleSet } from "./samples/sample.ts";
+import { awaitSideSearch } from "./watch/side_search.ts";
 
 /** The time between updates of the progress line, in ms. */
 const PROGRESS_MS = 200;
@@ -59,6 +60,8 @@ export interface GradedTest {
   round: Round | undefined;
   /** Whether the test runs again in real time if virtual time can't run its program. */
   triesVirtualTime: boolean;
+  /** Whether the user has turned the short search of a watch off. */
+  skipsSearch?: boolean;
   /** If a short search has looked for races: the kinds of bugs that it could not find. */
   blindSpots?: readonly string[];
 }
@@ -96,9 +99,22 @@ export async function runTest(
   if (graded.triesVirtualTime && result.needsRealTime) {
     return await runTest(fallBackToRealTime(graded, context), context);
   }
+  const durationMs = performance.now() - start;
+  if (context.sideSearch) {
+    const mayBeDisturbed = await awaitSideSearch(
+      context.sideSearch,
+      { result, options, strict: graded.grading.strict },
+      context,
+    );
+    if (context.signal.aborted) return NOT_RUN;
+    if (mayBeDisturbed) {
+      removeStored(store.directory);
+      const alone = { ...context, sideSearch: undefined };
+      return await runTest({ ...graded, test: options }, alone);
+    }
+  }
   if (result.messages.length > MANY_MESSAGES) context.blocks?.();
   countFrom(result, logs.lines); // makes all times count from the first request
-  const durationMs = performance.now() - start;
   const wasFree = wasFreeBefore && await computer.staysFree();
   const played = { options, result, logs, store, durationMs, wasFree };
   return await concludeTest(graded, played, context);

@@ -19,8 +19,10 @@ export interface SearchPlan extends SeedPlan {
   virtualTimeFix?: string | undefined;
   /** Whether `--real-time` is the next step if there is no verdict. */
   offersRealTime?: boolean;
-  /** Whether a test follows, which may pass because it has fewer clients. */
+  /** Whether this is the short search of a watch. Its test may pass because it has fewer clients. */
   precedesTest?: boolean;
+  /** Whether the verdict can't wait for the experiments that find the line of a race. */
+  skipsExperiments?: boolean;
   /** The grade if there is no verdict. */
   noVerdictGrade: Grade;
   /** Whether to print one line of JSON instead of text. */

@@ -434,6 +434,7 @@ export class Search {
     const { engine, signal } = this.#context;
     const isRepeatable = replay !== undefined && isSameRun(run.result, replay);
     if (!engine.isRealTime && !isRepeatable) return undefined;
+    if (this.#plan.skipsExperiments) return undefined;
     if (!engine.findSwitch || hasOnlyRaces(run.result)) return undefined;
     // Any change of timing changes an election run's leaders, so it proves nothing.
     if (run.options.forcesElections) return undefined;

@@ -19,6 +19,7 @@ const NO_PASS_WORDS = {
   "failed": "invalid",
   "found a mistake": "invalid",
   "not run": "unknown",
+  "stopped": "unknown",
   "without a verdict": "unknown",
 } as const satisfies Record<string, Grade>;
 
@@ -82,6 +83,7 @@ function describeNoPass(
 ): keyof typeof NO_PASS_WORDS | undefined {
   if (ending === undefined) return "not run";
   if (ending.grade === "valid") return undefined;
+  if (ending.grade === "interrupted") return "stopped";
   if (!isFinding(ending)) return "without a verdict";
   return ending.grade === "unknown" ? "found a mistake" : "failed";
 }
