@@ -6,10 +6,13 @@
 import { plural } from "../../util/plural.ts";
 import {
   type CallbackCount,
+  findFirstOverdue,
   firstReplyAt,
   formatAge,
+  listRemoved,
   MIN_LIFETIME_MS,
   type Rpc,
+  type SentRpcs,
 } from "./callback_counts.ts";
 import {
   type CallGroup,
@@ -126,18 +129,18 @@ function explainSurplus(group: CallGroup, node: string): Problem {
  * shown that they were removed, and the node has had time for the calls since then.
  *
  * @param counts All counts of the node, in order. They must be correct.
- * @param graceMs The extra time that the node gets.
  */
 export function listDue(
   counts: readonly CallbackCount[],
   timeMs: number,
-  graceMs: number,
+  sent: SentRpcs,
 ): Set<HistoryEntry> {
   const proof = counts.findLast(({ entry }) =>
-    entry.completedAt + CALL_DELAY_MS + graceMs < timeMs
+    entry.completedAt + CALL_DELAY_MS + sent.graceMs < timeMs
   );
-  const removed = proof ? [...proof.expired, ...proof.answered] : [];
-  return new Set(removed.map(({ trigger }) => trigger));
+  if (proof === undefined) return new Set();
+  const { expired, answered } = listRemoved(proof, sent);
+  return new Set([...expired, ...answered].map(({ trigger }) => trigger));
 }
 
 /**
@@ -216,15 +219,11 @@ export function findLateCall(
   counts: readonly CallbackCount[],
   graceMs: number,
 ): Problem | undefined {
-  // A node may reap only when it gets input.
-  const firstChancesMs = new Map<HistoryEntry, number>();
-  for (const { entry, expired } of counts.toReversed()) {
-    for (const { trigger } of expired) {
-      firstChancesMs.set(trigger, entry.completedAt);
-    }
-  }
-  const deadlineOf = ({ trigger, atMs }: WatchedRpc) => {
-    const chanceMs = firstChancesMs.get(trigger) ?? Infinity;
+  const deadlineOf = (rpc: WatchedRpc) => {
+    const { trigger, atMs } = rpc;
+    // A node may reap only when it gets input.
+    const firstChance = findFirstOverdue(rpc, counts, graceMs);
+    const chanceMs = firstChance?.entry.completedAt ?? Infinity;
     return atMs + chanceMs - trigger.invokedAt + CALL_DELAY_MS + graceMs;
   };
   for (const group of groups) {

@@ -97,7 +97,7 @@ function judgeLog(
     return { ...wrong, text: `${wrong.text}, according to its log` };
   }
   const logged = groups.filter((group) => !lacksCall(group));
-  const due = listDue(counts, lastRequestMsOf(logged), graceMs);
+  const due = listDue(counts, lastRequestMsOf(logged), { rpcs, graceMs });
   const missing = findMissingCall(groups, node, due, Infinity);
   if (missing === undefined) return { check: "unlogged-calls" };
   const dueGroups = groups.filter((group) => due.has(rpcOf(group).trigger));
@@ -140,7 +140,7 @@ function judgeWatch(
   // The callback of an unwatched RPC may be the same function.
   const isComplete = watched.length === rpcs.length;
   const exclusive = groups.filter((group) => isComplete && group.isExclusive);
-  const due = listDue(counts, lastRequestMsOf(groups), graceMs);
+  const due = listDue(counts, lastRequestMsOf(groups), { rpcs, graceMs });
   const dueAtMs = latest(watched.map(({ atMs }) => atMs));
   const mistake = findAnyWrongCall(exclusive, node) ??
     findMissingCall(groups, node, due, dueAtMs) ??

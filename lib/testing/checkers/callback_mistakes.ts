@@ -9,13 +9,16 @@ import {
   type CallbackCount,
   CLEARLY_EARLY_MS,
   excessOf,
+  findNthPending,
   firstReplyAt,
   formatAge,
   isTooHigh,
   isTooLow,
+  listRemoved,
   MAX_LIFETIME_MS,
   MIN_LIFETIME_MS,
   type Rpc,
+  type SentRpcs,
   showsRemovalByReply,
 } from "./callback_counts.ts";
 import type { CallbackMistake } from "./facts.ts";
@@ -45,17 +48,16 @@ interface Reason {
  * Source: docs/solutions/callback-exercise.md#the-callback-exercise
  *
  * @param counts All counts of the node, in order.
- * @param rpcs All RPCs of the node.
  */
 export function findWrongCount(
   counts: NonEmpty<CallbackCount>,
-  rpcs: readonly Rpc[],
+  sent: SentRpcs,
 ): Problem | undefined {
   const wrong = counts.find((count) => isTooLow(count) || isTooHigh(count));
   if (wrong === undefined) return undefined;
   return isTooLow(wrong)
-    ? explainLowCount(wrong, counts, rpcs)
-    : explainHighCount(wrong, counts);
+    ? explainLowCount(wrong, counts, sent.rpcs)
+    : explainHighCount(wrong, counts, sent);
 }
 
 /** Explains a count that is too low. */
@@ -64,8 +66,8 @@ function explainLowCount(
   counts: readonly CallbackCount[],
   rpcs: readonly Rpc[],
 ): Problem {
-  const { entry, reportedCount, certainlyPending } = wrong;
-  const minimum = describePending(certainlyPending.length);
+  const { entry, reportedCount, minPendingCount } = wrong;
+  const minimum = describePending(minPendingCount);
   const reason = guessLowCountReason(wrong, counts, rpcs);
   const fact = `${entry.node} counts ${reportedCount}, but at least ${minimum}`;
   return wrongCountProblem(wrong, fact, reason);
@@ -78,8 +80,10 @@ function explainLowCount(
 function explainHighCount(
   wrong: CallbackCount,
   counts: NonEmpty<CallbackCount>,
+  sent: SentRpcs,
 ): Problem {
-  const { reportedCount, maxPendingCount, expired, answered, entry } = wrong;
+  const { reportedCount, maxPendingCount, entry } = wrong;
+  const { expired, answered } = listRemoved(wrong, sent);
   const maximum = describePending(maxPendingCount);
   const fact = `${entry.node} counts ${reportedCount}, but at most ${maximum}`;
   if (excessOf(wrong) > expired.length + answered.length) {
@@ -103,24 +107,30 @@ function explainHighCount(
     const text = "it keeps answered or expired callbacks";
     return wrongCountProblem(wrong, fact, { text, mistake: "keeps-some" });
   }
-  return explainOverdueCallbacks(counts);
+  return explainOverdueCallbacks(counts, sent);
 }
 
 /**
  * Decides whether the reaper is slow or has stopped, and reports the count that is
  * the best evidence.
  */
-function explainOverdueCallbacks(counts: NonEmpty<CallbackCount>): Problem {
+function explainOverdueCallbacks(
+  counts: NonEmpty<CallbackCount>,
+  sent: SentRpcs,
+): Problem {
   const last = lastItem(counts);
   const worst = counts.reduce((a, b) => excessOf(b) > excessOf(a) ? b : a);
   const tooLate = "expired callbacks are removed too late";
   const mistake = "reaps-late";
   if (!isTooHigh(last)) {
-    return overdueProblem(worst, { text: tooLate, mistake });
+    return overdueProblem(worst, sent, { text: tooLate, mistake });
   }
-  const stopped = describeStoppedReaper(counts);
-  if (stopped !== undefined) return overdueProblem(last, stopped);
-  return overdueProblem(worst, { text: `${tooLate}, or not at all`, mistake });
+  const stopped = describeStoppedReaper(counts, sent);
+  if (stopped !== undefined) return overdueProblem(last, sent, stopped);
+  return overdueProblem(worst, sent, {
+    text: `${tooLate}, or not at all`,
+    mistake,
+  });
 }
 
 /**
@@ -129,12 +139,13 @@ function explainOverdueCallbacks(counts: NonEmpty<CallbackCount>): Problem {
  */
 function describeStoppedReaper(
   counts: NonEmpty<CallbackCount>,
+  sent: SentRpcs,
 ): Reason | undefined {
   const last = lastItem(counts);
   const msUntilLast = ({ entry }: CallbackCount) =>
     last.entry.invokedAt - entry.completedAt;
-  const mayKeepAllExpired = counts.every(({ reportedCount, expired }) =>
-    reportedCount >= expired.length
+  const mayKeepAllExpired = counts.every(({ reportedCount, expiredCount }) =>
+    reportedCount >= expiredCount
   );
   if (mayKeepAllExpired) {
     const duration = formatAge(msUntilLast(counts[0]));
@@ -145,7 +156,8 @@ function describeStoppedReaper(
     };
   }
   // The counts don't show whether the reaper or the reply removed such a callback.
-  if (last.answered.some(wasAnsweredWhileExpiring)) return undefined;
+  const { answered } = listRemoved(last, sent);
+  if (answered.some(wasAnsweredWhileExpiring)) return undefined;
   const finalReapedCount = countReaped(last);
   // The reaper has been idle since its total first reached the final value.
   const idleSince = counts.find((count) =>
@@ -192,11 +204,12 @@ function guessLowCountReason(
       mistake: "omits-own",
     };
   }
-  const ageMs = Math.min(...lowCounts.map(ageOfYoungestMissing));
+  const ageMs = lowCounts.map((count) => ageOfYoungestMissing(count, rpcs))
+    .reduce((a, b) => Math.min(a, b));
   const withExtraReply = rpcs.filter((rpc) =>
     hasExtraReplyBefore(rpc, wrong.entry.completedAt)
   );
-  const missingCount = wrong.certainlyPending.length - wrong.reportedCount;
+  const missingCount = wrong.minPendingCount - wrong.reportedCount;
   // A timeout this short would have caused a low count before any extra reply. If
   // the first low count follows enough such replies, they are the likelier cause.
   if (withExtraReply.length >= missingCount && ageMs < CLEARLY_EARLY_MS) {
@@ -226,9 +239,9 @@ function includesOwnCallback(
  * "fire" requests trigger RPCs.
  */
 function omitsOwnCallback(
-  { entry, reportedCount, certainlyPending }: CallbackCount,
+  { entry, reportedCount, minPendingCount }: CallbackCount,
 ): boolean {
-  return entry.f === "fire" && reportedCount === certainlyPending.length - 1;
+  return entry.f === "fire" && reportedCount === minPendingCount - 1;
 }
 
 /**
@@ -236,10 +249,12 @@ function omitsOwnCallback(
  * assuming that the node removes the oldest callbacks first.
  */
 function ageOfYoungestMissing(
-  { entry, reportedCount, certainlyPending }: CallbackCount,
+  count: CallbackCount,
+  rpcs: readonly Rpc[],
 ): number {
-  const missingCount = certainlyPending.length - reportedCount;
-  const youngest = certainlyPending[missingCount - 1];
+  const { entry, reportedCount, minPendingCount } = count;
+  const missingCount = minPendingCount - reportedCount;
+  const youngest = findNthPending(count, rpcs, missingCount);
   // A negative count omits more callbacks than exist. Treat that as an immediate
   // removal.
   if (youngest === undefined) return 0;
@@ -262,8 +277,8 @@ function wrongCountProblem(
   fact: string,
   { text, mistake }: Reason,
 ): Problem {
-  const { entry, reportedCount, certainlyPending, maxPendingCount } = count;
-  const values = [reportedCount, certainlyPending.length, maxPendingCount];
+  const { entry, reportedCount, minPendingCount, maxPendingCount } = count;
+  const values = [reportedCount, minPendingCount, maxPendingCount];
   return problem("wrong-value", [entry], `${fact}: ${text}`, {
     values,
     mistake,
@@ -293,11 +308,16 @@ function keptCallbackProblem(
   };
 }
 
-function overdueProblem(count: CallbackCount, reason: Reason): Problem {
+function overdueProblem(
+  count: CallbackCount,
+  sent: SentRpcs,
+  reason: Reason,
+): Problem {
   const subject = countWithVerb(excessOf(count), "callback");
   const age = formatAge(MAX_LIFETIME_MS);
   const fact = `${subject} still pending after ${age}`;
-  return keptCallbackProblem(count, count.expired, fact, reason);
+  const { expired } = listRemoved(count, sent);
+  return keptCallbackProblem(count, expired, fact, reason);
 }
 
 function describePending(count: number): string {

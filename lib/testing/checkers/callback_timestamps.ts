@@ -1,8 +1,11 @@
 /** Checks that a node of the callback exercise removes each timestamp with its callback. */
+import { countLeading } from "../../util/count_leading.ts";
+import { groupBy } from "../../util/group_by.ts";
 import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
 import { callProblem } from "./callback_calls.ts";
 import {
   type CallbackCount,
+  findCountBefore,
   formatAge,
   MAX_LIFETIME_MS,
 } from "./callback_counts.ts";
@@ -28,8 +31,9 @@ export function findKeptTimestamp(
     const call = rpcs.length === 1 ? calls[0] : undefined;
     return rpcs.map((rpc) => ({ ...rpc, call }));
   }).sort((a, b) => a.atMs - b.atMs);
+  const sightingsById = groupBy(rpcs, ({ oldestId }): unknown => oldestId);
   for (const rpc of rpcs) {
-    const sightings = rpcs.filter(({ oldestId }) => oldestId === rpc.msgId);
+    const sightings = sightingsById.get(rpc.msgId) ?? [];
     if (!isNonEmpty(sightings)) continue;
     // The time counts from the first sighting, because the table may have other keys than `msg_id`s.
     const firstSeenMs = sightings[0].trigger.completedAt;
@@ -40,10 +44,12 @@ export function findKeptTimestamp(
     const deadlineMs = Math.max(firstSeenMs + MAX_LIFETIME_MS, calledMs) +
       graceMs;
     // A node may reap only when it gets input.
-    const hadChance = counts.some(({ entry }) =>
-      deadlineMs < entry.invokedAt && entry.completedAt < lastSeenMs
+    const firstAfterDeadline = countLeading(
+      counts,
+      ({ entry }) => entry.invokedAt <= deadlineMs,
     );
-    if (!hadChance) continue;
+    const chance = findCountBefore(counts, firstAfterDeadline, lastSeenMs);
+    if (chance === undefined) continue;
     const age = formatAge(lastSeenMs - rpc.trigger.invokedAt);
     const { node } = rpc.trigger;
     const text =

@@ -10,12 +10,15 @@ import { isNonEmpty } from "../../util/non_empty.ts";
 import { checkCalls, type CountedNode } from "./callback_evidence.ts";
 import {
   type CallbackCount,
-  classifyRpcs,
+  classifyCounts,
   CLEARLY_EARLY_MS,
+  findNthPending,
   firstReplyAt,
+  listRemoved,
   MAX_LIFETIME_MS,
   type Rpc,
   type SeenRpc,
+  type SentRpcs,
   showsRemovalByReply,
 } from "./callback_counts.ts";
 import type { CallbackEvent } from "./callback_events.ts";
@@ -32,27 +35,38 @@ type RpcsByEcho = ReadonlyMap<unknown, SeenRpc>;
 
 /**
  * The cases that a short run may fail to exercise. Each key is the text to report,
- * and each predicate tells whether a count covers the case.
+ * and each predicate tells whether a node's counts cover the case.
  */
 const COVERAGE_CASES: Readonly<
-  Record<string, (count: CallbackCount) => boolean>
+  Record<string, (node: NodeRecord) => boolean>
 > = {
-  "whether callbacks stay for 2 s": hasCallbackNearExpiry,
+  "whether callbacks stay for 2 s": ({ counts, rpcs }) =>
+    counts.some((count) => hasCallbackNearExpiry(count, rpcs)),
   // The final count follows a pause, in which even a slow node can catch up.
-  "whether callbacks always go within 3 s": ({ entry, expired }) =>
-    !entry.final && expired.length > 0,
-  "whether a reply removes its callback": showsRemovalByReply,
-  "late replies": ({ answered }) => answered.some(wasAnsweredLate),
-  "repeated replies": ({ answered }) => answered.some(wasAnsweredRepeatedly),
+  "whether callbacks always go within 3 s": ({ counts }) =>
+    counts.some(({ entry, expiredCount }) => !entry.final && expiredCount > 0),
+  "whether a reply removes its callback": ({ counts }) =>
+    counts.some(showsRemovalByReply),
+  "late replies": (node) => listAnswered(node).some(wasAnsweredLate),
+  "repeated replies": (node) => listAnswered(node).some(wasAnsweredRepeatedly),
 };
 
 /** Whether a count must include a callback that is almost old enough to expire. */
-function hasCallbackNearExpiry(count: CallbackCount): boolean {
-  const [oldest] = count.certainlyPending;
+function hasCallbackNearExpiry(
+  count: CallbackCount,
+  rpcs: readonly Rpc[],
+): boolean {
+  const oldest = findNthPending(count, rpcs, 1);
   if (oldest === undefined) return false;
   // This tests the least possible age: the node sent the RPC by the end of its "fire"
   // operation, and counted no earlier than the request for the count.
   return count.entry.invokedAt > oldest.trigger.completedAt + CLEARLY_EARLY_MS;
+}
+
+/** Lists the answered RPCs that a node's last count must exclude. */
+function listAnswered(node: NodeRecord): Rpc[] {
+  const last = node.counts.at(-1);
+  return last ? listRemoved(last, node).answered : [];
 }
 
 function wasAnsweredLate(rpc: Rpc): boolean {
@@ -64,7 +78,7 @@ function wasAnsweredRepeatedly(rpc: Rpc): boolean {
 }
 
 /** The record of one node. */
-interface NodeRecord extends CountedNode {
+interface NodeRecord extends CountedNode, SentRpcs {
   entries: readonly HistoryEntry[];
   fires: readonly HistoryEntry[];
   counts: CallbackCount[];
@@ -90,7 +104,9 @@ export function checkCallbacks(
   const problems = nodes.flatMap(({ entries, fires, rpcs, counts }) => {
     const mistake = findFailedRequest(entries) ?? findWrongRpc(fires, seenRpcs);
     if (mistake) return mistake;
-    return isNonEmpty(counts) ? findWrongCount(counts, rpcs) ?? [] : [];
+    return isNonEmpty(counts)
+      ? findWrongCount(counts, { rpcs, graceMs }) ?? []
+      : [];
   }).map((mistake) => withMethods(mistake, events));
   const insideNodes = problems.length > 0
     ? []
@@ -98,7 +114,7 @@ export function checkCallbacks(
   return [
     ...toFindings("callbacks", problems, `${seenRpcs.size} RPCs`),
     ...insideNodes,
-    ...checkCoverage(nodes.flatMap(({ counts }) => counts), nodeIds),
+    ...checkCoverage(nodes, nodeIds),
   ];
 }
 
@@ -110,9 +126,9 @@ function splitByNode(
   return [...groupBy(history, ({ node }) => node)].map(([node, entries]) => {
     const fires = entries.filter(({ f }) => f === "fire");
     const rpcs = matchRpcs(fires, seenRpcs);
-    const counts = entries.filter(({ status }) => status === "ok")
-      .map((entry) => classifyRpcs(entry, rpcs, graceMs));
-    return { node, entries, fires, rpcs, counts };
+    const counting = entries.filter(({ status }) => status === "ok");
+    const counts = classifyCounts(counting, { rpcs, graceMs });
+    return { node, entries, fires, rpcs, graceMs, counts };
   });
 }
 
@@ -138,14 +154,14 @@ function matchRpcs(
  * gap yields a passing finding that names the untested case.
  */
 function checkCoverage(
-  counts: readonly CallbackCount[],
+  nodes: readonly NodeRecord[],
   nodeIds: readonly string[],
 ): Finding[] {
   const check = "proof";
-  const conclusive = counts.filter(({ entry, expired }) =>
-    entry.final && expired.length > 0
+  const conclusive = nodes.filter(({ counts }) =>
+    counts.some(({ entry, expiredCount }) => entry.final && expiredCount > 0)
   );
-  const tested = new Set(conclusive.map(({ entry }) => entry.node));
+  const tested = new Set(conclusive.map(({ node }) => node));
   const untested = nodeIds.find((node) => !tested.has(node));
   if (untested !== undefined) {
     return [undecided(
@@ -155,7 +171,7 @@ function checkCoverage(
   }
   const gaps: Finding[] = [];
   for (const [text, coversCase] of Object.entries(COVERAGE_CASES)) {
-    if (counts.some(coversCase)) continue;
+    if (nodes.some(coversCase)) continue;
     gaps.push({ check, outcome: "pass", kind: "unchecked", text });
   }
   return gaps;
