@@ -4,7 +4,10 @@ import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { assertEquals, assertThrows } from "@std/assert";
-import { findTreeCoverage } from "../../../lib/tools/process/stack_signals.ts";
+import {
+  findTreeCoverage,
+  runtimeAt,
+} from "../../../lib/tools/process/stack_signals.ts";
 import { isWindows } from "../../../lib/tools/system/system.ts";
 import { windows } from "../../../lib/tools/system/windows.ts";
 import { outcome } from "../../support/outcome.ts";
@@ -71,6 +74,14 @@ test("a program of which macOS gives only the name is found in the PATH", () =>
         .runtime;
     assertEquals(["js", "other"].map(runtimeOf), ["JavaScript", undefined]);
   }));
+
+test("a runtime's mark is found far into its executable, also between two pieces", () => {
+  const bytes = "x".repeat(2 ** 20 - 5) + "NODE_EXTRA_CA_CERTS";
+  return withPath({ large: bytes }, (dir) => {
+    assertEquals(runtimeAt(join(dir, "large"))?.name, "JavaScript");
+    assertEquals(runtimeAt(join(dir, "missing")), undefined);
+  });
+});
 
 test("a .ts file starts with Gyre's own Deno if the PATH has none", () =>
   withPath({ "node.ts": "" }, (dir) => {
