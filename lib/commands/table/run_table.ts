@@ -115,7 +115,10 @@ class TableRun<T extends Flags, Options> {
     const printEnded = this.#createPrinter();
     const view = createView(rows);
     // A search in real time takes many seconds, so it must not hold up the tests.
-    const isSearchedLater = (row: Row) => !tasks.get(row)?.test?.pace;
+    const isSearchedLater = (row: Row) => {
+      const test = tasks.get(row)?.test;
+      return test !== undefined && !test.pace;
+    };
     await interruptibly(async (signal) => {
       onAbort(signal, () => view.print(() => console.error(STOPPING)));
       await dropUnsolved(tasks, signal);

@@ -134,7 +134,7 @@ const FLAGS = {
   },
   watch: {
     help:
-      "after each change of the source, search briefly for a failure and test again, in virtual time where that works",
+      "after each change of the source, search briefly for a failure and test again, in virtual time where that works, and else in real time",
     traits: ["neutral", "only-test"],
   },
   "node-count": {

@@ -308,6 +308,25 @@ posixTest(
 );
 
 posixTest(
+  "watch: in real time, a table's searches follow its tests, and leave out a row that has failed",
+  async () => {
+    const { steps } = await table("1 2 4 --bin x", {
+      round: newRound(),
+      prepare: ({ challenge: id = "" }) =>
+        Promise.resolve({
+          ...TASK,
+          options: id,
+          needs: "machine",
+          test: { pace: id === "4" ? {} : undefined } as never,
+        }),
+    }, (id) => {
+      if (id === "2") throw new Error("no verdict");
+    });
+    assertEquals(steps, "search 4, run 1, run 2, run 4, search 1");
+  },
+);
+
+posixTest(
   "table: Ctrl-C is acknowledged, and JSON still has a line for each row, in order",
   async () => {
     using interrupts = fakeSignals();

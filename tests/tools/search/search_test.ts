@@ -181,6 +181,12 @@ Deno.test("an error that names its line waits for no experiments, except with --
   assertEquals(await experiments(raced, true), "skipped");
 });
 
+Deno.test("a plan can skip the experiments on thread switches", async () => {
+  const engine = engineOf(() => FAILS, findsNoSwitch);
+  const { steps } = await search(engine, { skipsExperiments: true });
+  assertEquals(steps.filter((step) => step.includes("thread switch")), []);
+});
+
 /** Returns what a search announces, and "shrinks" when it starts to shrink. */
 async function announcements(
   resultOf: (seed: number) => Partial<TestResult>,

@@ -207,7 +207,11 @@ function flagsForRealTime(test: GradedTest["test"]): FlagChanges {
   const crowdedSeed = seed - seed % step + firstSeed;
   // A workload with deadlines recovers quickly, and needs its whole load to reach them.
   const isTooLong = test.timeLimitMs > MAX_LOAD_MS && !checksDeadlines(test);
+  // An election run would take a minute. The flag keeps the faults of the test.
+  const hasElections = !test.workloadFile &&
+    findWorkload(test.workload)?.keyOperations !== undefined;
   return {
+    ...hasElections ? { faults: "none" } : {},
     seed: String(crowdedSeed),
     ...isTooLong ? { "time-limit": String(MAX_LOAD_MS / 1000) } : {},
   };

@@ -6,11 +6,15 @@ import type { CommandResult } from "../../../tools/report/terminal/command_resul
 import type { TestOptions } from "../../../tools/runner/options.ts";
 import type { TestResult } from "../../../tools/runner/result.ts";
 import { mayBeDelay } from "../../../tools/search/delays.ts";
+import { problemText } from "../../../tools/search/short_run.ts";
+import { groupBy } from "../../../util/group_by.ts";
 import type { RunContext, SideSearch } from "../../challenges/command.ts";
 import { endingOfProgram, isFinding } from "../../shared/round/round.ts";
 
-const RUNS_ALONE =
-  "The test did not pass beside the short search, which may have slowed it. It runs again alone.";
+/** This many requests of one type, none of which got a reply, are no accident of timing. */
+const MIN_IGNORED = 3;
+/** If Gyre's own timers were this late, in ms, the nodes may have stood still for much longer. */
+const STANDSTILL_MS = 1000;
 
 /** The link from a search to the test beside it. */
 export interface Side {
@@ -80,7 +84,27 @@ export async function awaitSideSearch(
   progress("Waiting for the short search");
   await search.ended;
   const mayFail = hasFailed || strict === true;
-  const mustRepeat = mayFail && mayBeDelay(result, options);
-  if (mustRepeat) note(RUNS_ALONE);
+  const mustRepeat = mayFail && mayBeDelay(result, options) &&
+    !ignoresRequests(result);
+  if (mustRepeat) {
+    const problem = hasFailed
+      ? ` The problem was: ${problemText(result)}.`
+      : "";
+    note(
+      `The short search may have slowed the test, so the test runs again alone.${problem}`,
+    );
+  }
   return mustRepeat;
+}
+
+/** Whether the nodes have never answered some type of request. Nodes that are only slow answer late. */
+function ignoresRequests(
+  { history, rejections, longestLagMs = 0 }: TestResult,
+): boolean {
+  const hasLateReply = rejections.some(({ goneClient }) => goneClient);
+  if (hasLateReply || longestLagMs >= STANDSTILL_MS) return false;
+  return [...groupBy(history, ({ f }) => f).values()].some((requests) =>
+    requests.length >= MIN_IGNORED &&
+    requests.every(({ unanswered }) => unanswered)
+  );
 }

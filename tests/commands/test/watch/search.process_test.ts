@@ -1,4 +1,4 @@
-/** The short search before each test of a watch, with a made-up `gyre sim`. */
+/** The short search for each test of a watch, with a made-up `gyre sim`. */
 import { assertEquals, assertRejects } from "@std/assert";
 import type {
   Output,
@@ -34,7 +34,9 @@ const PASS: CommandResult = {
 };
 
 async function search(result: CommandResult, changes: {
-  output?: Partial<Output>;
+  output?: Partial<Output> & { mayOverlap?: boolean };
+  /** The plan that `gyre sim` makes of the flags. */
+  plan?: object;
   options?: object;
   task?: object;
   refusal?: Error;
@@ -60,7 +62,7 @@ async function search(result: CommandResult, changes: {
         if (changes.refusal) throw changes.refusal;
         warn("a warning that the test has given");
         calls.push([...names, gyre, args.join(" ")].join(", "));
-        return { options: { plan: {} } };
+        return { options: { plan: { ...changes.plan } } };
       },
       run({ plan }: { plan: object }, { isRow }: RunContext) {
         calls.push(JSON.stringify({ ...plan, isRow }));
@@ -79,6 +81,7 @@ async function search(result: CommandResult, changes: {
     { ...output, ...changes.output },
     createCommand,
   );
+  await searched.sideSearch?.ended;
   const events = eventsIn(round.journal);
   return { task, searched, calls, events, lines: printed.lines };
 }
@@ -109,11 +112,11 @@ test("short search: a test needs neither a name nor a date", async () => {
   assertEquals<unknown>(events[0], { kind: "stored", name: "search of " });
 });
 
-test("short search: there is none for samples, in real time, or with --json", async () => {
+test("short search: there is none for samples, with --real-time, or with --json", async () => {
   for (
     const changes of [
       { options: { samples: {} } },
-      { options: { test: {} } },
+      { options: { test: {}, skipsSearch: true } },
       { output: { isJson: true } },
     ]
   ) {
@@ -178,4 +181,64 @@ test("short search: without a failure, it prints its summary and its first hint,
   for (const [result, isRow, lines] of cases) {
     assertEquals((await search(result, { output: { isRow } })).lines, lines);
   }
+});
+
+/** Returns the options of a test in real time. */
+function inRealTime(test: object = {}, challenge?: object) {
+  return {
+    test: { workload: "broadcast", seed: 7, timeLimitMs: 20_000, ...test },
+    grading: { challenge },
+  };
+}
+
+test("short search: in real time, it begins with a crowded seed, shortens the load, and skips the experiments", async () => {
+  const { calls } = await search(PASS, { options: inRealTime() });
+  assertEquals(calls, [
+    "gyre sim, gyre, gyre, 3b --bin node --seeds 12 --shrink-seconds 0 --seed 8 --time-limit 1.5",
+    '{"maxMs":4000,"precedesTest":true,"skipsExperiments":true,"isRow":true}',
+  ]);
+});
+
+test("short search: it neither lengthens a short load, nor shortens one that must reach deadlines", async () => {
+  for (const test of [{ timeLimitMs: 1000 }, { workload: "callbacks" }]) {
+    const { calls } = await search(PASS, { options: inRealTime(test) });
+    assertEquals(calls[0]?.endsWith(" --seed 8"), true);
+  }
+});
+
+test("short search: its own time limit doesn't count as a change of the challenge", async () => {
+  const challengeOf = async (searched: string[], tested: string[]) => {
+    const { calls } = await search(PASS, {
+      plan: { challenge: { id: "3b", changed: searched, weakened: searched } },
+      options: inRealTime({}, { changed: tested, weakened: tested }),
+    });
+    return JSON.parse(calls[1]!).challenge;
+  };
+  assertEquals(await challengeOf(["time-limit"], []), {
+    id: "3b",
+    changed: [],
+  });
+  assertEquals(await challengeOf(["time-limit", "latency"], ["latency"]), {
+    id: "3b",
+    changed: ["latency"],
+    weakened: ["latency"],
+  });
+});
+
+test("short search: it runs beside a test in real time that follows at once, and measures no times", async () => {
+  const runsBeside = async (options: object, task = {}, mayOverlap = true) => {
+    const changes = { options, task, output: { mayOverlap } };
+    return (await search(PASS, changes)).searched.sideSearch !== undefined;
+  };
+  assertEquals(await runsBeside(inRealTime()), true);
+  assertEquals(await runsBeside({}), false);
+  assertEquals(await runsBeside(inRealTime(), {}, false), false);
+  assertEquals(await runsBeside(inRealTime(), { needs: "machine" }), false);
+  assertEquals(await runsBeside(inRealTime({ workload: "callbacks" })), false);
+});
+
+test("short search: in real time, it forces no elections", async () => {
+  const options = inRealTime({ workload: "lin-kv" });
+  const { calls } = await search(PASS, { options });
+  assertEquals(calls[0]?.includes(" --faults none "), true);
 });

@@ -35,11 +35,11 @@ test({
       const brief = "--time-limit 0.3 --rate 50";
       await gyreIn(cwd, `test 1 ${brief}`);
       const [other] = storedRuns(join(cwd, "store"));
-      await using watch = startWatch(cwd, `test --watch 1 2 ${brief}`, {
-        GYRE_NATIVE: "off",
-      });
+      await using watch = startWatch(
+        cwd,
+        `test --watch 1 2 ${brief} --real-time`,
+      );
       const first = await watch.until(IDLE);
-      match(first, /running in real time, as GYRE_NATIVE=off/);
       const [seed] = /--seed \d+/.exec(first)!;
 
       save(join(cwd, "unique-ids.js"), `${DUPLICATE_IDS}\n`);
@@ -65,6 +65,53 @@ test({
       ]);
       assertEquals(runs.at(-1), other);
       assert(existsSync(join(cwd, "store/latest/index.html")));
+    }),
+});
+
+/** Gives concurrent requests the same id. It logs each start, with its process id. */
+const LATE_COUNTER = `import { createInterface } from "node:readline";
+import { appendFileSync } from "node:fs";
+import process from "node:process";
+appendFileSync(process.env.PIDS, process.pid + "\\n");
+let count = 0;
+for await (const line of createInterface({ input: process.stdin })) {
+  const { src, dest, body } = JSON.parse(line);
+  const fields = body.type === "generate" ? { id: dest + count } : {};
+  setTimeout(() => {
+    count++;
+    const reply = { type: body.type + "_ok", in_reply_to: body.msg_id, ...fields };
+    console.log(JSON.stringify({ src: dest, dest: src, body: reply }));
+  }, 100);
+}
+`;
+
+test({
+  name:
+    "watch: without virtual time, a search fails beside the test, and a save ends the nodes of both",
+  ignore: isWindows,
+  fn: () =>
+    inFolder({ "deno.json": "{}", "ids.js": LATE_COUNTER }, async (cwd) => {
+      const pids = join(cwd, "pids.log");
+      // The test has one client, so only the search sends concurrent requests.
+      const line =
+        "test -w unique-ids --bin ids.js --node-count 1 --time-limit 86400 --watch";
+      await using watch = startWatch(cwd, line, {
+        GYRE_NATIVE: "off",
+        PIDS: pids,
+      });
+      const first = await watch.until(/Short search of .* both got/);
+      match(first, /running in real time, as GYRE_NATIVE=off/);
+
+      save(join(cwd, "ids.js"), UNIQUE_IDS);
+      await watch.until(/ids.js changed/);
+      const started = Deno.readTextFileSync(pids).trim().split("\n").map(
+        Number,
+      );
+      const isAlive = (pid: number) =>
+        orElse(() => process.kill(pid, 0), false);
+      assert(started.length > 1);
+      assertEquals(started.filter(isAlive), []);
+      await watch.until(/Short search of .* passed/);
     }),
 });
 
