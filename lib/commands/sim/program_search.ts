@@ -1,5 +1,6 @@
 /** Prepares the search of `gyre sim --bin`: builds the program, and chooses its engine. */
 import type { Source } from "../../tools/languages/runtime.ts";
+import { prepareStarts } from "../../tools/languages/runtimes.ts";
 import { realMachine } from "../../tools/process/open_machine.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
 import type { Engine } from "../../tools/search/engine.ts";
@@ -113,7 +114,7 @@ async function readAndBuild(
 ): Promise<ProgramSearch> {
   const lackOfVirtualTime = await computer.lackOfNative();
   const asked = readProgramSearch(request, lackOfVirtualTime);
-  if (!asked.source) return asked;
+  if (!asked.source) return await withQuickStarts(asked, workshop);
   const purpose = asked.isRealTime ? "real-time-search" : "search";
   const bin = await workshop.build(asked.source, purpose);
   // Only the build shows whether a source can run as WebAssembly, or needs real time.
@@ -122,6 +123,16 @@ async function readAndBuild(
     : asked;
   const test = { ...search.space.test, bin };
   return { ...search, space: { ...search.space, test } };
+}
+
+/** Returns the search, with the variables that make its nodes start faster. */
+async function withQuickStarts(
+  search: ProgramSearch,
+  workshop: Workshop,
+): Promise<ProgramSearch> {
+  const { space } = search;
+  const env = await prepareStarts(space.test, (text) => workshop.warn(text));
+  return { ...search, space: { ...space, test: { ...space.test, env } } };
 }
 
 /** Builds the program with debug information, if its stacks need that. If the build fails, the verdict names functions instead of lines. */

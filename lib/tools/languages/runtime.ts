@@ -43,6 +43,16 @@ export interface Runtime {
    * @param virtual Missing in real time.
    */
   variables?(env: Variables, virtual?: VirtualRun): Variables;
+  /**
+   * Prepares a program for the many starts of a search, without changing what it
+   * does. Returns the variables that its nodes need for that, if there are any.
+   *
+   * @param note Tells the user of a step that takes a while.
+   */
+  startQuickly?(
+    command: NodeCommand,
+    note: (text: string) => void,
+  ): Promise<Variables | undefined>;
   /** The format of the language's exceptions or panics. */
   errors?: ErrorFormat;
   /** The format of the stacks that a node prints on a signal. */

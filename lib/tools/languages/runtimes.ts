@@ -18,6 +18,7 @@ import { python } from "./python/python.ts";
 import type {
   Advice,
   Compiler,
+  NodeCommand,
   ProgramFile,
   Runtime,
   Source,
@@ -118,6 +119,18 @@ export function variablesFor(user: Variables, virtual?: VirtualRun): Variables {
   let env = user;
   for (const addVariables of all("variables")) env = addVariables(env, virtual);
   return { ...env, NO_COLOR: "1" }; // the log is a file
+}
+
+/** Prepares a program for a search, and returns all variables of its nodes. */
+export async function prepareStarts(
+  command: NodeCommand,
+  note: (text: string) => void,
+): Promise<Variables | undefined> {
+  for (const startQuickly of all("startQuickly")) {
+    const added = await startQuickly(command, note);
+    if (added) return { ...command.env, ...added };
+  }
+  return command.env;
 }
 
 /** Names the languages that Gyre builds, such as "Go or Rust". */

@@ -24,6 +24,11 @@ const TAG = { text: 1, long: 5, double: 6, class: 7 };
 const CONSTANT_SIZES = [0, 3, 0, 5, 5, 9, 9, 3, 3, 5, 5, 5, 5, 0, 0, 4, 3, 5, 5, 3, 3];
 /** Matches arrays, such as "[I", and the classes of the JDK. */
 const BUILT_IN = /^(\[|(javax?|jdk|sun|com\/sun|org\/(w3c|xml))\/)/;
+/**
+ * Captures the class in the name of a file. A hyphen marks a file that the
+ * class path doesn't load by that name, as in "META-INF/" or "module-info".
+ */
+const CLASS_FILE = /^([\w$/]+)\.class$/;
 
 /** A jar that has a main class. */
 export interface Jar {
@@ -40,9 +45,24 @@ type ZipFiles = ReadonlyMap<string, Buffer | undefined>;
 
 /** Reads a jar. Returns `undefined` if it has no main class, or is damaged. */
 export function readJar(path: string): Jar | undefined {
+  return readWith(describeJar, path);
+}
+
+/** Returns the names of a jar's classes, such as "app/Main". A damaged jar has none. */
+export function listClasses(path: string): string[] {
+  const files = readWith((zip) => readZip(zip, () => false), path);
+  return [...files?.keys() ?? []]
+    .flatMap((name) => CLASS_FILE.exec(name)?.[1] ?? []);
+}
+
+/** Applies `read` to the ZIP archive in a jar. Returns `undefined` if that throws. */
+function readWith<T>(
+  read: (zip: Buffer) => T | undefined,
+  path: string,
+): T | undefined {
   const bytes = orElse(() => readFileSync(path), Buffer.alloc(0));
   const readFrom = (start: number) =>
-    orElse(() => describeJar(bytes.subarray(start)), undefined);
+    orElse(() => read(bytes.subarray(start)), undefined);
   // A launch script may come first. The archive's offsets then count from the
   // start of the file, or from the end of the script.
   const scriptLength = bytes.indexOf(FILE_SIGNATURE);

@@ -16,6 +16,7 @@ import {
 } from "../shared/stacks.ts";
 import { JAVA, probe } from "./probe.ts";
 import { projects } from "./project.ts";
+import { startQuickly } from "./quick_start.ts";
 import { changedCollectionFix } from "../shared/changed_collection.ts";
 
 /** Captures a thread's state, such as "BLOCKED", in a dump of the stacks. */
@@ -62,6 +63,7 @@ export const jvm: Runtime = {
   },
   projects,
   variables,
+  startQuickly,
   errors: {
     find: findErrors,
     stackLine: /^Caused by: /,
