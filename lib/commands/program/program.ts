@@ -1,6 +1,13 @@
 /** Resolves `--bin` to source that Gyre builds, or to the command that starts a node. */
 import { existsSync, realpathSync } from "node:fs";
-import { delimiter, isAbsolute, relative, resolve, sep } from "node:path";
+import {
+  basename,
+  delimiter,
+  isAbsolute,
+  relative,
+  resolve,
+  sep,
+} from "node:path";
 import process from "node:process";
 import { executableFor } from "../../tools/languages/executables.ts";
 import { staleExecutable } from "../../tools/languages/stale_executable.ts";
@@ -36,6 +43,7 @@ import {
   commandForProgram,
   problemWithProgram,
 } from "../../tools/process/program_file.ts";
+import { isLaunch } from "../../tools/process/shims/ask.ts";
 import { skipShim } from "../../tools/process/shims/skip_shim.ts";
 import { UsageError } from "../../util/command_line.ts";
 
@@ -105,7 +113,8 @@ export function resolveProgram(
     );
   }
   const env = givenEnv ? withAbsolutePaths(givenEnv) : undefined;
-  const named = { bin, path: realPath(bin), args, env };
+  const typed = { bin, path: realPath(bin), args, env };
+  const named = findLauncher(typed) ?? typed;
   const found = findCommand(named);
   const program = withoutShim(
     env ? { ...found, env: { ...env, ...found.env } } : found,
@@ -113,6 +122,15 @@ export function resolveProgram(
   );
   removeStaleCaches([bin, ...args], { ...process.env, ...program.env });
   return program;
+}
+
+/** Completes the paths in a command such as `--bin uv -- run main.py`. Returns `undefined` for any other. */
+function findLauncher(named: NamedProgram): NamedProgram | undefined {
+  const isName = basename(named.bin) === named.bin && !existsSync(named.path);
+  const path = isName ? findProgram(named.bin) : resolve(named.bin);
+  if (path === undefined || !isFile(path)) return undefined;
+  const args = named.args.map((word) => isFile(word) ? resolve(word) : word);
+  return isLaunch({ bin: path, args }) ? { ...named, path, args } : undefined;
 }
 
 /** Starts a program's interpreter directly, if a version manager's shim would start it. */
@@ -219,7 +237,9 @@ function scriptWithImportRoot(
 ): Program | undefined {
   if (script.bin === undefined) return undefined;
   const options = interpreterOptions(script);
-  const plainInterpreter = options.length === 0 ? script.bin : undefined;
+  const command = { bin: script.bin, args: script.args, env: named.env };
+  const interpreter = skipShim(command, named.path)?.bin ?? script.bin;
+  const plainInterpreter = options.length === 0 ? interpreter : undefined;
   const root = findImportRoot(named, plainInterpreter);
   if (!root) return undefined;
   // The root's arguments, such as `-m package.node`, replace the script's path.
@@ -230,10 +250,11 @@ function scriptWithImportRoot(
 
 /** Like {@linkcode scriptWithImportRoot}, for an executable script with a `#!` line. */
 function executableWithImportRoot(named: NamedProgram): Program | undefined {
-  const root = findImportRoot(named, undefined);
+  const { bin, path, args, env } = named;
+  const interpreter = skipShim({ bin: path, args, env }, path)?.bin;
+  const root = findImportRoot(named, interpreter);
   // Gyre can't pass arguments to an interpreter that it doesn't start itself.
   if (!root || root.args) return undefined;
-  const { bin, path, args } = named;
   return { ...commandForProgram(path, args), ...describeImportRoot(bin, root) };
 }
 

@@ -1,7 +1,7 @@
 /** Asks Node.js, Deno or Bun for its path and its environment, through a shim. */
 import type { Question } from "../runtime.ts";
 
-/** Prints the answer. The variables of a `.env` file are not in it, because each node loads them itself. */
+/** Prints the answer. */
 const ANSWER = `
 const variables = Object.entries(process.env).map((pair) => pair.join("="));
 process.stdout.write(["", process.execPath, ...variables, ""].join("\\0"));
@@ -11,7 +11,8 @@ process.stdout.write(["", process.execPath, ...variables, ""].join("\\0"));
 const EVALUATE: ReadonlyMap<string, readonly string[]> = new Map([
   ["node", ["-e"]],
   ["deno", ["eval", "--no-config"]],
-  ["bun", ["--no-env-file", "-e"]],
+  // Bun would load the project's `.env`, which a node doesn't find.
+  ["bun", ["--env-file=/dev/null", "-e"]],
 ]);
 
 /** Returns the question for a command that starts one of these interpreters. */

@@ -26,8 +26,8 @@ interface Answer {
   env: Variables;
 }
 
-/** The result of each question. Without this cache, each row of a table would ask again. */
-const results = new Map<string, NodeCommand | undefined>();
+/** The answer to each question. Without this cache, each row of a table would ask again. */
+const answers = new Map<string, Answer | undefined>();
 
 /**
  * Returns the command that a shim or a launcher starts if it runs in `folder`.
@@ -40,15 +40,22 @@ export function askThroughShim(
   const question = findQuestion(command);
   if (question === undefined) return undefined;
   const env = { ...process.env, ...command.env };
-  return getOrInsert(results, JSON.stringify([command, folder, env]), () => {
-    const answer = ask(command.bin, question, env, folder);
-    if (!answer || !canStartDirectly(answer, question)) return undefined;
-    return {
-      bin: answer.path,
-      args: question.nodeArgs,
-      env: { ...command.env, ...findChanges(env, answer.env) },
-    };
-  });
+  const answer = getOrInsert(
+    answers,
+    JSON.stringify([command.bin, question.args, folder, env]),
+    () => ask(command.bin, question, env, folder),
+  );
+  if (!answer || !canStartDirectly(answer, question)) return undefined;
+  return {
+    bin: answer.path,
+    args: question.nodeArgs,
+    env: { ...command.env, ...findChanges(env, answer.env) },
+  };
+}
+
+/** Whether a command starts a script through a launcher, such as `uv run`. */
+export function isLaunch(command: NodeCommand): boolean {
+  return findQuestion(command)?.isLauncher === true;
 }
 
 function findQuestion({ bin, args }: NodeCommand): Question | undefined {

@@ -45,9 +45,7 @@ function followEnv(
       env[name] = value;
       continue;
     }
-    const [bin] = isAbsolute(word)
-      ? [word]
-      : findPrograms(word, { ...process.env, ...env });
+    const [bin] = findPrograms(word, { ...process.env, ...env });
     if (bin === undefined || !isAbsolute(bin)) return undefined;
     return { bin, args: [...words.slice(index + 1), ...rest], env };
   }
