@@ -70,6 +70,12 @@ export interface Runtime {
   /** Whether a program surely behaves the same with a non-blocking stdin, and starts no other program. */
   canPollInput?(elf: Elf): boolean;
   /**
+   * Lets the start of a program be the same for all seeds, so that a search can copy it:
+   * see `process/native/prelude.ts`. Random bytes that the program gets before it looks
+   * at its stdin must not seed the user's random numbers.
+   */
+  prelude?: true | ((elf: Elf) => PreludeLimit | undefined);
+  /**
    * Whether every function keeps a frame pointer, however the program was
    * built.
    */
@@ -77,6 +83,12 @@ export interface Runtime {
   probe?: Probe;
   observer?: Observer;
   advice?: Advice;
+}
+
+/** The latest point at which a starting program may be copied. */
+export interface PreludeLimit {
+  /** The address of the function that reads the random bytes from the kernel's start-up data. */
+  endAddress?: number;
 }
 
 /** The source files of a language. */

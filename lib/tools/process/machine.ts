@@ -46,6 +46,11 @@ export interface ProcessOptions {
    * needs the tracer.
    */
   favoursMain?: boolean | undefined;
+  /**
+   * In virtual time, an earlier time of the test at which the program's start counts as
+   * begun, in µs. Its runtime then starts in the same way for all seeds.
+   */
+  launchUs?: number | undefined;
   /** The file that gets the program's stderr. An existing file is continued. */
   logFile?: string | undefined;
   /** Called if the log file can't be written any further, as on a full disk. */

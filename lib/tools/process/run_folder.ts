@@ -5,8 +5,10 @@
 import { Buffer } from "node:buffer";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, join, resolve } from "node:path";
+import { basename, isAbsolute, join, resolve } from "node:path";
 import { errorMessage } from "../../util/describe_error.ts";
+import { orElse } from "../../util/or_else.ts";
+import { MODULES as PYTHON_MODULES } from "../languages/python/probe.ts";
 import type { Variables } from "../languages/runtime.ts";
 import { MachineError } from "./machine.ts";
 
@@ -27,11 +29,14 @@ export function onRunFolder(listener: (folder: string) => void): void {
  * Creates a folder. Its path always has the same length, so that it doesn't
  * change a node's addresses.
  *
+ * @param wanted The path of an earlier run's folder, which is used again if it is free.
  * @throws {MachineError}
  */
-export function createRunFolder(): string {
+export function createRunFolder(wanted?: string): string {
   try {
-    const folder = mkdtempSync(resolve(tmpdir(), "gyre-run-"));
+    const folder = wanted !== undefined && tryToCreate(wanted)
+      ? wanted
+      : mkdtempSync(resolve(tmpdir(), "gyre-run-"));
     onCreated?.(folder);
     mkdirSync(join(folder, NODES));
     return folder;
@@ -41,6 +46,21 @@ export function createRunFolder(): string {
       `the nodes' temporary folder can't be created: ${message}. Set TMPDIR to a folder that you can write to`,
     );
   }
+}
+
+/** Creates a folder that only this user can enter. Returns `false` if the path is taken. */
+function tryToCreate(folder: string): boolean {
+  return orElse(() => {
+    mkdirSync(folder, { mode: 0o700 });
+    return true;
+  }, false);
+}
+
+/** Whether the file at a node's path may differ between runs whose folders have the same path. */
+export function differsBetweenRuns(path: string, folder: string): boolean {
+  if (!isAbsolute(path)) return path !== ""; // an empty path names no file
+  return path.includes(basename(folder)) &&
+    !path.startsWith(join(folder, PYTHON_MODULES));
 }
 
 /**

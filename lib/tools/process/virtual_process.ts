@@ -30,6 +30,7 @@ import type {
 import { NodeClock } from "./node_clock.ts";
 import { ProcessOutput } from "./output.ts";
 import { OutputWatch } from "./output_watch.ts";
+import { shuffleIndex } from "./process_ids.ts";
 import { Refusals } from "./refusals.ts";
 import { DUMP_MS } from "./stack_signals.ts";
 
@@ -127,12 +128,13 @@ export class VirtualProcess implements NodeProcess {
     this.#options = options;
     this.#time = time;
     this.#clock = new NodeClock(startMs);
+    this.#clock.advanceTo(options.launchUs ?? time.nowUs(), 0);
     this.#busyMs = busyMs;
     this.#delays = random("pace");
     this.#clockSteps = random("clock");
     this.#guest = guests.create(options, {
       clock: this.#clock,
-      index,
+      index: shuffleIndex(index, seed),
       random,
       experiment: experiment?.forNode(
         options.node ?? "",

@@ -116,8 +116,12 @@ export class Processes {
     return this.#starts.get(node) ?? 0;
   }
 
-  /** Starts a node, once its previous process has ended. */
-  async start(node: string): Promise<void> {
+  /**
+   * Starts a node, once its previous process has ended.
+   *
+   * @param launchUs See {@linkcode ProcessOptions.launchUs}.
+   */
+  async start(node: string, launchUs?: number): Promise<void> {
     const { machine, network, failed } = this.#context;
     await this.#processes.get(node)?.exited;
     if (this.#isOver) return;
@@ -128,7 +132,7 @@ export class Processes {
       this.#processOf(node).send(line);
     });
     const input: ProcessInput = { gate, last, hasRequest: false };
-    const options = this.#prepareProcess(node, input);
+    const options = { ...this.#prepareProcess(node, input), launchUs };
     const process = await machine.start(options).catch((error) => {
       failed(`${options.file} can't be started: ${error.message}`);
     });

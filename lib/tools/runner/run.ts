@@ -491,7 +491,11 @@ export class TestRun {
   }
 
   async #setUp(): Promise<void> {
-    await setUpNodes(this.#setUpContext, (node) => this.#processes.start(node));
+    const launchUs = this.#time.nowUs();
+    await setUpNodes(
+      this.#setUpContext,
+      (node) => this.#processes.start(node, launchUs),
+    );
     for (const node of this.#options.nodeIds) this.#ready.add(node);
   }
 

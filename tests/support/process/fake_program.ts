@@ -65,6 +65,7 @@ export class FakeProgram extends Kernel {
         pace: { busyMs: 0, interleaves: false },
         outputs: new OutputPipes(),
         forks: new Forks(),
+        isOfRun: () => false,
         realStartMs: 0,
         onExec: undefined,
         hasBreakpoints: () => true,

@@ -429,8 +429,9 @@ posixTest(
     const env = load({ PYTHONPATH: "/own" }, plan);
     assertEquals(env, {
       PYTHONPATH: `${modules}:/own`,
-      GYRE_PAUSES: JSON.stringify(plan),
+      GYRE_PAUSES: env["GYRE_PAUSES"],
     });
+    assertEquals(JSON.parse(Deno.readTextFileSync(env["GYRE_PAUSES"]!)), plan);
     assertEquals(load(env, plan), env);
     assertEquals(
       pathsIn(modules),

@@ -1,5 +1,9 @@
 import { assert, assertEquals } from "@std/assert";
 import { join } from "node:path";
+import {
+  firstProcessId,
+  shuffleIndex,
+} from "../../../lib/tools/process/process_ids.ts";
 import { firstOfMonth } from "../../../lib/tools/process/node_clock.ts";
 import {
   type MachineOptions,
@@ -51,7 +55,7 @@ test("virtual time starts on its date, and each process gets its own id", async 
   assertEquals([isVirtual, new Date(dateMs).toISOString().slice(0, 19), ids], [
     true,
     "2024-03-05T00:00:00",
-    [5_000_001, 5_010_008],
+    [0, 1].map((index) => firstProcessId(shuffleIndex(index, 1))),
   ]);
   const earliestMs = Date.parse(firstOfMonth());
   assert((await runTwice({ pace })).dateMs >= earliestMs);

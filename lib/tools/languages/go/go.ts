@@ -4,6 +4,7 @@
  */
 import type { BlindSpot, Coverage, Runtime } from "../runtime.ts";
 import { atLocks } from "../shared/blind_spots.ts";
+import { startsOf } from "../shared/machine_code.ts";
 import { compiler } from "./build.ts";
 import { leakyLibrary } from "./leaky_library.ts";
 import { observer } from "./observer.ts";
@@ -11,6 +12,7 @@ import { lockSites, ownFunctions } from "./locks.ts";
 import { sourcesOf } from "./sources.ts";
 import { errors, races, stacks } from "./stacks.ts";
 import { canPollInput } from "./stdin.ts";
+import { functionsOf } from "./tables.ts";
 
 /** The runtime for Go. */
 export const go: Runtime = {
@@ -37,6 +39,10 @@ export const go: Runtime = {
   lockSites,
   ownFunctions,
   canPollInput,
+  prelude(elf) {
+    const [endAddress] = startsOf(functionsOf(elf), /^runtime\.randinit$/);
+    return endAddress === undefined ? undefined : { endAddress };
+  },
   hasFramePointers: true,
   probe: { leakyLibrary },
   observer,

@@ -60,6 +60,7 @@ export const javascript: Runtime = {
     name === "deno" || has("NODE_EXTRA_CA_CERTS") || has("libnode.so"),
   // The user's code has one thread, and the search varies the order of its callbacks.
   blindSpots: () => [],
+  prelude: true,
   scripts: {
     // Declarations, such as "types.d.ts", are not scripts.
     files: /(?<!\.d)\.[cm]?[jt]s$/,

@@ -1,8 +1,10 @@
 /**
  * Controls the code that pauses Python's threads, so that a search can provoke
- * races. That code is in `embedded/_gyre_pauses/`. Gyre passes it a plan in an
- * environment variable, and reads its reports from stderr.
+ * races. That code is in `embedded/_gyre_pauses/`. Gyre passes it a plan in a
+ * file, so that a node starts in the same way for all seeds, and reads its reports from stderr.
  */
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { orElse } from "../../../util/or_else.ts";
 import type { PauseCoverage, PauseGap, Variables } from "../runtime.ts";
 import type { Place } from "../shared/place.ts";
@@ -63,7 +65,15 @@ export function installPauses(
   folder: string,
 ): (env: Variables, plan: PausePlan) => Variables {
   const load = installModules(folder, FILES);
-  return (env, plan) => ({ ...load(env), [VARIABLE]: JSON.stringify(plan) });
+  return (env, plan) => {
+    // The nodes of a run have the same plan, except for an experiment's action.
+    const path = join(
+      folder,
+      `pauses-${plan.experiment?.action ?? "none"}.json`,
+    );
+    if (!existsSync(path)) writeFileSync(path, JSON.stringify(plan));
+    return { ...load(env), [VARIABLE]: path };
+  };
 }
 
 /**

@@ -96,6 +96,7 @@ export const python: Runtime = {
   },
   questionFor,
   variables,
+  prelude: true,
   errors: {
     find: findErrors,
     endsThread: THREAD_ERROR,

@@ -3,7 +3,11 @@
  * read only once.
  */
 import { getOrInsert } from "../../../util/get_or_insert.ts";
-import type { LockSites, Runtime } from "../../languages/runtime.ts";
+import type {
+  LockSites,
+  PreludeLimit,
+  Runtime,
+} from "../../languages/runtime.ts";
 import {
   detectsRaces,
   programFile,
@@ -29,6 +33,8 @@ export interface Executable {
   ownFunctions(): readonly Span[];
   /** See {@linkcode Runtime.canPollInput}. */
   canPollInput: boolean;
+  /** See {@linkcode Runtime.prelude}. */
+  prelude: PreludeLimit | undefined;
 }
 
 /**
@@ -76,6 +82,7 @@ function readExecutable(pid: number, mapping: string): Executable {
     lockSites: [],
     ownFunctions: () => [],
     canPollInput: false,
+    prelude: runtime?.prelude === true ? {} : undefined,
   };
   if (runtime?.lockSites === undefined) return facts;
   facts.detectsRaces = detectsRaces(file);
@@ -87,6 +94,9 @@ function readExecutable(pid: number, mapping: string): Executable {
       lockSites: runtime.lockSites(elf),
       ownFunctions: () => runtime.ownFunctions?.(elf) ?? [],
       canPollInput: runtime.canPollInput?.(elf) ?? false,
+      prelude: typeof runtime.prelude === "function"
+        ? runtime.prelude(elf)
+        : undefined,
     };
   } catch (error) {
     // The kernel needs none of the tables, so a packer may have damaged them.

@@ -12,11 +12,11 @@ import type { Vdso } from "./vdso.ts";
  * The free start ends after this many stops at system calls, so that time
  * passes in a program that polls.
  */
-const MAX_STOPS = 5000;
+export const MAX_FREE_STOPS = 5000;
 /**
  * The clock must still move, as a program may expect two readings to differ.
  */
-const FREE_READING_NS = 1;
+export const FREE_READING_NS = 1;
 
 /** Tracks whether a node is still in its free start. */
 export class FreeStart {
@@ -32,7 +32,7 @@ export class FreeStart {
   begin(): void {
     if (this.#hasBegun) return;
     this.#hasBegun = true;
-    this.#stopsLeft = MAX_STOPS;
+    this.#stopsLeft = MAX_FREE_STOPS;
     this.#vdso.setReadingNs(FREE_READING_NS);
   }
 

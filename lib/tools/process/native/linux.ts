@@ -30,7 +30,7 @@ export const SIGINFO = {
 export const PTRACE = {
   POKETEXT: 4, POKEUSER: 6, CONT: 7, GETREGS: 12, SETREGS: 13, SYSCALL: 24,
   GETEVENTMSG: 0x4201, GETSIGINFO: 0x4202, SETSIGINFO: 0x4203, SEIZE: 0x4206,
-  INTERRUPT: 0x4207, SINGLESTEP: 9,
+  INTERRUPT: 0x4207, SINGLESTEP: 9, GET_SYSCALL_INFO: 0x420e,
 } as const;
 
 /** The reasons for a stop, besides signals. */
@@ -43,11 +43,18 @@ export const PROT = { READ: 1, WRITE: 2, EXEC: 4 } as const;
 export const OPEN = {
   RDONLY: 0, WRONLY: 1, RDWR: 2, NONBLOCK: 0x800, CLOEXEC: 0x80000,
 } as const;
-export const FCNTL = { GETFL: 3, SETFL: 4, SETPIPE_SZ: 1031 } as const;
+export const FCNTL = {
+  GETFD: 1,
+  SETFD: 2,
+  GETFL: 3,
+  SETFL: 4,
+  SETPIPE_SZ: 1031,
+} as const;
 export const STDIN = 0;
 export const STDOUT = 1;
 export const STDERR = 2;
 export const MAP_SHARED = 1;
+export const MAP_FIXED = 0x10;
 export const AT_FDCWD = -100;
 /** A write of this many bytes to a pipe that has room doesn't block. */
 export const PIPE_BUF = 4096;

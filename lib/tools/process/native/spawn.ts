@@ -51,10 +51,11 @@ export function spawn({ argv, env, cwd, fds }: Command): number {
   const attributes = new Uint8Array(STRUCT_SIZE);
   const allSignals = new Uint8Array(STRUCT_SIZE).fill(0xff);
   const words = encodeTextList(["sh", "-c", SCRIPT, "sh", ...argv]);
+  // Deno lists its variables in a random order.
   const variables = encodeTextList(
     Object.entries(env).flatMap(([name, value]) =>
       value === undefined ? [] : `${name}=${value}`
-    ),
+    ).sort(),
   );
   const pid = new Uint8Array(4);
   // The child inherits this thread's personality, which is restored afterwards.

@@ -28,7 +28,7 @@ import {
   type Outcome,
   type Wait,
 } from "./outcome.ts";
-import type { Process, Tasks, Thread } from "./tasks.ts";
+import { hasLeft, type Process, type Tasks, type Thread } from "./tasks.ts";
 import type { TraceSettings } from "./trace_settings.ts";
 import {
   CALL_ENDED,
@@ -83,6 +83,7 @@ export class Stepper {
   readonly #vdso: Vdso;
   readonly #freeStart: FreeStart;
   readonly #observation: Observation | undefined;
+  #isInPrelude = true;
   #spinner: Thread | undefined;
   #preempted: Thread | undefined;
 
@@ -111,7 +112,13 @@ export class Stepper {
 
   /** Whether the first process is still the shell that will start the program with `execve`. */
   get isStillShell(): boolean {
-    return !this.#root.hasLeft;
+    return !hasLeft(this.#root);
+  }
+
+  /** Starts to schedule the program with which the prelude has ended. That draws random numbers. */
+  endPrelude(): void {
+    this.#isInPrelude = false;
+    if (!this.#root.exit) this.#configureScheduling(this.#root);
   }
 
   /** Lets a thread run to its next stop, unless its system call has to wait. */
@@ -235,10 +242,10 @@ export class Stepper {
 
   #stoppedAtExec(thread: Thread): void {
     const filter = this.isStillShell ? this.#setUpFilter(thread) : undefined;
-    thread.process.hasLeft = true;
+    thread.process.execCount++;
     prepareProcess(thread, this.#vdso.path, filter);
     this.#settings.onExec?.(thread);
-    this.#configureScheduling(thread.process);
+    if (!this.#isInPrelude) this.#configureScheduling(thread.process);
   }
 
   #stoppedAtSignal(thread: Thread, signal: number): void {

@@ -41,16 +41,16 @@ export class Streams {
     this.#host = host;
   }
 
-  /**
-   * Closes this process's copies of the program's ends, and blocks until the
-   * shell has printed its line.
-   */
+  /** Blocks until the shell has printed its line. */
   awaitShell(): void {
-    for (const fd of this.programEnds) libc.close(fd);
     libc.fcntl(this.#stdout, FCNTL.SETFL, 0); // makes the next read block
     while (libc.read(this.#stdout, buffer, 1n) < 0 && errno() === ERRNO.EINTR) {
       // The watchdog's timer signal has interrupted the read.
     }
+  }
+
+  /** Makes Gyre's ends of the pipes non-blocking. */
+  stopBlocking(): void {
     for (const fd of [this.#stdin, this.#stdout, this.#stderr]) {
       libc.fcntl(fd, FCNTL.SETFL, OPEN.NONBLOCK);
     }

@@ -34,7 +34,7 @@ export interface TracedNode {
   /** Chooses among threads. */
   readonly order: Random;
   /** Gives the program's random bytes. */
-  readonly entropy: Random;
+  entropy: Random;
   /** The real time at which the node's test began, in ms since 1970. */
   readonly realStartMs: number;
   /** Reports the use of an address or a system call that virtual time lacks. */
@@ -69,11 +69,10 @@ export interface Process {
   readonly children: Set<Process>;
   /** The id of the process group, as the program sees it. */
   group: number;
-  /**
-   * Whether the process has called `execve` or has ended, which ends its
-   * parent's `vfork`.
-   */
-  hasLeft: boolean;
+  /** The number of the process's calls of `execve`. */
+  execCount: number;
+  /** The addresses at which the last of those calls has put Gyre's vDSO and random bytes. */
+  layout: { vdso: number; random: number };
   /**
    * Whether one of the process's threads may have a signal that it has not
    * taken.
@@ -85,7 +84,7 @@ export interface Process {
    * Whether the process's stdin is non-blocking, so that reading it causes no
    * stop.
    */
-  pollsInput?: boolean;
+  pollsInput?: boolean | undefined;
   /**
    * With `pollsInput`: Gyre's copy of the descriptor on which the process waits
    * for input.
@@ -112,8 +111,6 @@ export class Thread extends Tracee {
   wait: Wait | undefined;
   /** Changes the result of the system call that the kernel is performing. */
   after: After | undefined;
-  /** The signal that the thread takes when it continues, or 0 for none. */
-  signal = 0;
   /** Whether the thread lets all other threads go first. */
   hasYielded = false;
   /** The serial number of the last turn in which the thread was chosen to run. */
@@ -167,7 +164,8 @@ export class Tasks {
       parent,
       children: new Set(),
       group: parent?.group ?? id,
-      hasLeft: false,
+      execCount: 0,
+      layout: parent?.layout ?? { vdso: 0, random: 0 },
       hasSignals: false,
       exit: undefined,
     };
@@ -191,7 +189,6 @@ export class Tasks {
   /** Records the end of a process whose threads have all been collected. */
   ended(process: Process, status: Status): void {
     process.exit = toExit(status);
-    process.hasLeft = true;
     if (process.parent) process.parent.hasSignals = true; // SIGCHLD
     libc.close(process.pidfd);
     if (process.poller !== undefined) libc.close(process.poller);
@@ -229,6 +226,11 @@ function signalNameOf(signal: number): string {
     if (number === signal) return name;
   }
   return `signal ${signal}`;
+}
+
+/** Whether a process has called `execve` or has ended, which ends its parent's `vfork`. */
+export function hasLeft({ execCount, exit }: Process): boolean {
+  return execCount > 0 || exit !== undefined;
 }
 
 /** Returns the uncollected child that has an id in the kernel. */

@@ -1,5 +1,6 @@
 /** The settings of the tracer. */
 import type { Pace } from "../machine.ts";
+import type { Checkpoints } from "./start.ts";
 import type { Forks } from "./forks.ts";
 import type { OutputPipes } from "./pipes.ts";
 import type { Command } from "./spawn.ts";
@@ -10,6 +11,10 @@ export interface TraceSettings extends Pick<Command, "env" | "cwd"> {
   pace: Pace;
   outputs: OutputPipes;
   forks: Forks;
+  /** Whether the file at a path may differ between runs. */
+  isOfRun(path: string): boolean;
+  /** The checkpoints that this thread keeps for later runs, if it expects any. */
+  checkpoints?: Checkpoints | undefined;
   /** The folder for the reports of observers, if the program is observed. */
   reports?: string | undefined;
   favoursMain?: boolean | undefined;

@@ -11,6 +11,7 @@ import type { Pace } from "../machine.ts";
 import { NodeClock } from "../node_clock.ts";
 import {
   createRunFolder,
+  differsBetweenRuns,
   maskFolderName,
   nodeWorkplaceIn,
   removeRunFolder,
@@ -21,6 +22,7 @@ import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
 import { OutputPipes } from "./pipes.ts";
 import { Refused } from "./spawn.ts";
+import type { Checkpoints } from "./start.ts";
 import type { TraceSettings } from "./trace_settings.ts";
 import { TracedProgram } from "./traced_program.ts";
 import { eventOf, signalOf } from "./tracee.ts";
@@ -28,6 +30,9 @@ import { startTicks } from "./watchdog.ts";
 import { REGISTERS } from "./x86_64.ts";
 
 export { loadGlibc } from "./glibc.ts";
+
+/** The kernel ends their processes together with this thread, which traces them. */
+const checkpoints: Checkpoints = new Map();
 
 /** The result of {@linkcode tryBreakpoint}, once it is needed. */
 let hasBreakpoints: boolean | undefined;
@@ -40,9 +45,11 @@ let hasBreakpoints: boolean | undefined;
 export function tracedGuests(
   pace: Pace,
   core?: number,
-  directory: string = createRunFolder(),
+  folder?: string,
   onExec?: TraceSettings["onExec"],
 ): Guests {
+  // A folder is given to a search's worker, whose later runs get the same path.
+  const directory = folder ?? createRunFolder();
   const outputs = new OutputPipes();
   const forks = new Forks();
   const { cwd, env: folderEnv } = nodeWorkplaceIn(directory);
@@ -50,6 +57,8 @@ export function tracedGuests(
     pace,
     outputs,
     forks,
+    isOfRun: (path: string) => differsBetweenRuns(path, directory),
+    checkpoints: folder === undefined ? undefined : checkpoints,
     cwd,
     env: variablesFor({ ...process.env, ...folderEnv }, { ...pace, directory }),
     realStartMs: Date.now(),

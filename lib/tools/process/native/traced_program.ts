@@ -19,10 +19,9 @@ import { libc } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
 import { stepToLoopStart } from "./loop_start.ts";
 import { Observation } from "./observation.ts";
-import { closeOnError } from "./pipes.ts";
 import { Scheduler } from "./scheduler.ts";
 import { noteTakenSignals, signalProcess } from "./signals.ts";
-import { type Command, seize, spawn } from "./spawn.ts";
+import { Start } from "./start.ts";
 import { Stepper } from "./stepper.ts";
 import { Streams } from "./streams.ts";
 import { type Process, Tasks, type Thread, type TracedNode } from "./tasks.ts";
@@ -61,6 +60,8 @@ export class TracedProgram implements Guest {
   readonly #firstThread: Thread;
   readonly #observation: Observation | undefined;
   readonly #stepper: Stepper;
+  /** The start of the program, until its first turn. */
+  #start: Start | undefined;
   #wasAskedForStacks = false;
 
   /**
@@ -73,10 +74,11 @@ export class TracedProgram implements Guest {
     host: GuestHost,
     settings: TraceSettings,
   ) {
-    const { env, cwd, pace, outputs, forks, realStartMs } = settings;
+    const { pace, outputs, forks, realStartMs } = settings;
     const streams = new Streams(host, outputs);
     const streamInodes = streams.programEnds.map(channelInodeOf);
-    const pid = startTracedShell({ argv, env, cwd }, streams);
+    const vdso = new Vdso(host.clock);
+    const start = new Start(argv, host, settings, { streams, vdso });
     const node: TracedNode = {
       clock: host.clock,
       tasks: new Tasks(host.index),
@@ -97,9 +99,10 @@ export class TracedProgram implements Guest {
       this.#observation = new Observation(settings.reports, host.clock);
     }
     this.#scheduler = new Scheduler(node, pace, host.experiment);
-    this.#vdso = new Vdso(host.clock);
+    this.#vdso = vdso;
+    this.#start = start;
     this.#freeStart = new FreeStart(this.#vdso);
-    this.#firstThread = node.tasks.addProcess(pid, node);
+    this.#firstThread = node.tasks.addProcess(start.pid, node);
     this.#root = this.#firstThread.process;
     this.#stepper = new Stepper({
       root: this.#root,
@@ -136,11 +139,9 @@ export class TracedProgram implements Guest {
   }
 
   #runTurn(calls: number): number | undefined {
-    if (this.#stepper.isStillShell) {
-      // The shell is not stopped: it goes on to `execve`.
-      this.#streams.releaseShell();
-      this.#stepper.finishStep(this.#firstThread);
-    }
+    const start = this.#start;
+    this.#start = undefined;
+    start?.play(this.#firstThread, this.#stepper);
     this.#streams.fillInput();
     let thread: Thread | undefined;
     const { clock } = this.#node;
@@ -300,25 +301,5 @@ export class TracedProgram implements Guest {
         return;
       }
     }
-  }
-}
-
-/**
- * Starts and traces the shell that will become the program. Returns its process
- * id. After a failure, the streams are closed.
- */
-function startTracedShell(
-  command: Omit<Command, "fds">,
-  streams: Streams,
-): number {
-  const fds = streams.programEnds;
-  try {
-    const pid = closeOnError(fds, () => spawn({ ...command, fds }));
-    streams.awaitShell();
-    seize(pid);
-    return pid;
-  } catch (error) {
-    streams.close();
-    throw error;
   }
 }

@@ -30,6 +30,9 @@ export const exitCodeOf = (status: Status): number => status >> 8;
 /** The position of an argument of a system call. */
 export type Position = 0 | 1 | 2 | 3 | 4 | 5;
 
+/** The phases of a system call, by their numbers in the kernel. */
+const CALL_PHASES = [undefined, "start", "end"] as const;
+
 /** The memory in which `waitpid` leaves its result. */
 const statusCell = new Int32Array(new ArrayBuffer(4));
 const scratchView = viewOf(scratch);
@@ -45,6 +48,9 @@ export class Tracee {
   /** The thread's registers, as last loaded. */
   readonly registers: DataView = viewOf(this.#registers);
 
+  /** The signal that the thread takes when it continues, or 0 for none. */
+  signal = 0;
+
   constructor(tid: number) {
     this.tid = tid;
   }
@@ -55,6 +61,23 @@ export class Tracee {
 
   storeRegisters(): void {
     libc.ptraceInto(PTRACE.SETREGS, this.tid, 0n, this.#registers);
+  }
+
+  /** Returns the registers as last loaded, for {@linkcode Tracee.restoreRegisters}. */
+  copyRegisters(): Uint8Array {
+    return this.#registers.slice();
+  }
+
+  restoreRegisters(copy: Uint8Array): void {
+    this.#registers.set(copy);
+    this.storeRegisters();
+  }
+
+  /** Tells apart the two stops of a system call that "any call" causes. */
+  callPhase(): "start" | "end" | undefined {
+    // Only the first byte of `struct ptrace_syscall_info` is needed.
+    libc.ptraceInto(PTRACE.GET_SYSCALL_INFO, this.tid, 1n, scratch);
+    return CALL_PHASES[scratchView.getUint8(0)];
   }
 
   get(register: number): number {

@@ -28,10 +28,26 @@ export const SYSCALL = {
   sched_getattr: 315, seccomp: 317, getrandom: 318,
   statx: 332, rseq: 334, io_uring_setup: 425, pidfd_open: 434, clone3: 435,
   pidfd_getfd: 438, epoll_pwait2: 441, futex_waitv: 449,
+  // Only the start of a program needs these.
+  open: 2, lseek: 8, mprotect: 10, munmap: 11, brk: 12, rt_sigaction: 13,
+  rt_sigprocmask: 14, ioctl: 16, pread64: 17, access: 21, mremap: 25, madvise: 28,
+  clone: 56, execve: 59, uname: 63, fcntl: 72, getcwd: 79, chdir: 80, readlink: 89,
+  getuid: 102, getgid: 104, geteuid: 107, getegid: 108, capget: 125,
+  sigaltstack: 131, arch_prctl: 158, readlinkat: 267, set_robust_list: 273,
+  epoll_create1: 291,
 } as const;
 
 /** The name of a system call. */
 export type CallName = keyof typeof SYSCALL;
+
+const CALL_NAMES = new Map<number, CallName>(
+  Object.entries(SYSCALL).map(([name, call]) => [call, name as CallName]),
+);
+
+/** Returns the name of a system call, unless Gyre doesn't know that call. */
+export function callNameOf(call: number): CallName | undefined {
+  return CALL_NAMES.get(call);
+}
 
 /** Byte offsets in `user_regs_struct`. */
 export const REGISTERS = {
@@ -78,13 +94,16 @@ export const STAT = {
   modified: 88,
   changed: 104,
 } as const;
-/** The number of `clone`, and the positions of its arguments. */
-export const CLONE = { call: 56, flags: 0, parentTid: 2, childTid: 3 } as const;
+/** The positions of the arguments of `clone`. */
+export const CLONE = { flags: 0, parentTid: 2, childTid: 3 } as const;
 export const ELF_MACHINE = 62;
 export const PAGE_SIZE = 4096;
 
 /** The instructions `syscall` and `int3`. */
 export const CALL_AND_TRAP: Uint8Array = Uint8Array.of(0x0f, 0x05, 0xcc);
+/** The length of `syscall`, and the instruction `int3`. */
+export const CALL_LENGTH = 2;
+export const TRAP: Uint8Array = CALL_AND_TRAP.subarray(CALL_LENGTH);
 /** The arguments of `prctl` that make reading the time stamp counter fault. */
 export const TRAP_COUNTER: readonly number[] = [26, 2];
 

@@ -22,18 +22,23 @@ export interface Task {
  * run can't start, or stalls.
  */
 export function playIn(workers: Workers<Task>): Play {
+  /** Each worker's runs use the same path, because its checkpoints contain that path. */
+  const pathsByCore = new Map<number, string>();
   return (run, demands) => {
     // A worker that is terminated can't remove its run's folder.
     let folder: string | undefined;
+    const removeFolder = () => {
+      if (folder) removeRunFolder(folder);
+      folder = undefined; // the worker's next run may create it again
+    };
     return workers.use(async (worker, core) => {
-      folder = createRunFolder();
+      folder = createRunFolder(pathsByCore.get(core));
+      pathsByCore.set(core, folder);
       const stallMs = worker.stallSeconds * 1000;
       const task = { run, demands, core, folder, stallMs };
-      const played = await worker.ask<PlayedRun>(task);
+      const played = await worker.ask<PlayedRun>(task).finally(removeFolder);
       return convertValuesInPlace(played, (text) => parseExact(String(text)));
-    }).finally(() => {
-      if (folder) removeRunFolder(folder);
-    });
+    }).finally(removeFolder);
   };
 }
 

@@ -44,7 +44,9 @@ Deno.test("streams: the pipes have fixed sizes, and only Gyre's ends stop blocki
       ? kernel.fail(4)
       : read(fd, ...rest);
   stdout.add("\nx");
+  for (const fd of streams.programEnds) kernel.libc.close(fd);
   streams.awaitShell();
+  streams.stopBlocking();
   streams.releaseShell();
   assertEquals([flagsAtRead, `${stdout.bytes}`, `${stdin.bytes}`], [
     [0, 0, 0],

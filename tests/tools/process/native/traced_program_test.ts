@@ -460,7 +460,7 @@ Deno.test("tracer: the order of threads and the random bytes come from separate 
   assertEquals([node.purposes, node.memory.subarray(A, A + 4)], [[
     "threads",
     "entropy",
-  ], firstRandomBytes(4)]);
+  ], firstRandomBytes(20).subarray(16)]); // `execve` takes the first 16
 });
 
 Deno.test("tracer: a refused call counts as a probe once the program has made 50 more", () => {

@@ -1,5 +1,6 @@
 /** A traced thread, and the list of a node's threads. */
 import { assertEquals, assertThrows } from "@std/assert";
+import { hasLeft } from "../../../../lib/tools/process/native/tasks.ts";
 import { Tasks } from "../../../../lib/tools/process/native/tasks.ts";
 import { Tracee } from "../../../../lib/tools/process/native/tracee.ts";
 import { PID, STOP } from "../../../support/process/fake_kernel.ts";
@@ -50,7 +51,10 @@ Deno.test("tasks: the end of a process has its code or its signal, and signals i
   const end = (status: number) => {
     const { process } = node.addChild();
     node.tasks.ended(process, status);
-    assertEquals([process.hasLeft, node.main.process.hasSignals], [true, true]);
+    assertEquals([hasLeft(process), node.main.process.hasSignals], [
+      true,
+      true,
+    ]);
     return process.exit;
   };
   assertEquals(end(3 << 8), { code: 3, signal: null });

@@ -46,7 +46,9 @@ function open(folder: string, run: Partial<ScriptedRun> = {}) {
     return started.at(-1)?.probe;
   };
   const planFor = (node: string): PausePlan =>
-    JSON.parse(start(node)?.variables({})["GYRE_PAUSES"] ?? "");
+    JSON.parse(
+      Deno.readTextFileSync(start(node)!.variables({})["GYRE_PAUSES"]!),
+    );
   return { pauses, start, planFor };
 }
 

@@ -8,16 +8,22 @@ import { STAT } from "../x86_64.ts";
 import { readNs, TIME_SIZE, TIMESPEC, writeNs } from "./time_values.ts";
 
 /**
- * The offsets of a file's mode, its time of modification, and its other times.
+ * The offsets of a file's inode, its mode, its time of modification, and its other times.
  */
 interface Layout {
+  inode: number;
   mode: number;
   modified: number;
   others: readonly number[];
 }
 
 const STAT_LAYOUT: Layout = { ...STAT, others: [STAT.accessed, STAT.changed] };
-const STATX_LAYOUT: Layout = { mode: 28, modified: 112, others: [64, 80, 96] };
+const STATX_LAYOUT: Layout = {
+  inode: 32,
+  mode: 28,
+  modified: 112,
+  others: [64, 80, 96],
+};
 /** The kernel's clock for files lags by up to this much, in ms. */
 const LAG_MS = 20;
 /** All directories have this time: one second into 1970. */
@@ -42,6 +48,9 @@ function withVirtualTimes(position: Position, layout: Layout): Handler {
     const timeAddress = address + layout.modified;
     const mode = thread.peek(address + layout.mode, 2).getUint16(0, true);
     const type = mode & FILE_TYPE.MASK;
+    if (type === FILE_TYPE.PIPE) {
+      hideStreamInode(thread, address + layout.inode);
+    }
     if (type === FILE_TYPE.DIRECTORY) {
       thread.write(timeAddress, DIRECTORY_TIME);
     } else if (
@@ -53,6 +62,12 @@ function withVirtualTimes(position: Position, layout: Layout): Handler {
     for (const offset of layout.others) thread.write(address + offset, time);
     return result;
   };
+}
+
+/** Gives stdin, stdout and stderr the inodes 1 to 3, which stay right in a checkpoint's copies. */
+function hideStreamInode(thread: Thread, address: number): void {
+  const fd = thread.node.streamInodes.indexOf(thread.wordAt(address));
+  if (fd !== -1) thread.write(address, longs(fd + 1));
 }
 
 /** Whether the real time at an address is after the start of the test. */

@@ -10,10 +10,10 @@ import { libc } from "../libc.ts";
 import { ERRNO, EVENT, ints, PTRACE, SIGINFO, viewOf } from "../linux.ts";
 import { hideRealValues } from "../signals.ts";
 import { type After, type Outcome, REAL } from "../outcome.ts";
-import { findChild, type Process, type Thread } from "../tasks.ts";
+import { findChild, hasLeft, type Process, type Thread } from "../tasks.ts";
 import type { Handlers } from "./handler.ts";
 import type { Position } from "../tracee.ts";
-import { CLONE, REGISTERS } from "../x86_64.ts";
+import { CLONE, REGISTERS, SYSCALL } from "../x86_64.ts";
 import { RUSAGE_SIZE } from "./host.ts";
 
 const CLONE_THREAD = 0x10000;
@@ -31,7 +31,7 @@ export function addStartedTask(parent: Thread, event: number): void {
   const tid = readStartedTid(parent);
   parent.loadRegisters();
   // `fork` and `vfork` have no flags.
-  const isClone = parent.get(REGISTERS.call) === CLONE.call;
+  const isClone = parent.get(REGISTERS.call) === SYSCALL.clone;
   const flags = isClone ? parent.int(CLONE.flags) : 0;
   const child = flags & CLONE_THREAD
     ? node.tasks.addThread(tid, node, process)
@@ -46,7 +46,7 @@ export function addStartedTask(parent: Thread, event: number): void {
     child.write(parent.long(CLONE.childTid), ints(child.id));
   }
   parent.after = () => child.id;
-  if (event === EVENT.VFORK) waitUntil(parent, () => child.process.hasLeft);
+  if (event === EVENT.VFORK) waitUntil(parent, () => hasLeft(child.process));
 }
 
 /** Asks the kernel for the id of the task that a thread has just started. */

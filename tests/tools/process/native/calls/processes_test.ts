@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import { hasLeft } from "../../../../../lib/tools/process/native/tasks.ts";
 import { addStartedTask } from "../../../../../lib/tools/process/native/calls/processes.ts";
 import type { After } from "../../../../../lib/tools/process/native/outcome.ts";
 import { PID, STOP } from "../../../../support/process/fake_kernel.ts";
@@ -65,11 +66,11 @@ Deno.test("processes: after vfork, no signal wakes the parent before its child h
     Infinity,
     -1n,
   ]);
-  child.process.hasLeft = true;
+  child.process.execCount++;
   assertEquals([
     wait.isReady!(),
     wait.finish("ready"),
-    node.main.process.hasLeft,
+    hasLeft(node.main.process),
   ], [true, undefined, false]);
 });
 

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     Function = Callable[..., Any]
 
 # The program may change its environment before it starts a thread.
-PLAN = os.environ["GYRE_PAUSES"]
+PLAN_FILE = os.environ["GYRE_PAUSES"]
 
 # Prepares the function of a new thread. The first thread sets it.
 prepare: Callable[[Function], Function] | None = None

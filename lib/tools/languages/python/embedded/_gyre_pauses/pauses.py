@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import json
 import os
 import sys
@@ -12,7 +13,7 @@ from _gyre_isolation.log import STDERR
 from _gyre_isolation.originals import count_threads, monotonic, sleep
 from _gyre_isolation.recursion import make_room_for_own_calls
 
-from . import PLAN
+from . import PLAN_FILE
 from .signals import is_in_signal_handler
 
 TYPE_CHECKING = False
@@ -38,8 +39,9 @@ SWITCH_INTERVAL = 1.0
 # The flags of a coroutine and of an asynchronous generator.
 IS_ASYNC = 0x80 | 0x200
 
-# The program may have replaced json.loads and json.dumps.
-plan = json.JSONDecoder().decode(PLAN)
+# The program may have replaced open, json.loads and json.dumps.
+with io.FileIO(PLAN_FILE) as plan_file:
+    plan = json.JSONDecoder().decode(plan_file.readall().decode())
 encode = json.JSONEncoder().encode
 period = PERIOD_AFTER_REST if "restMs" in plan else PERIOD
 points_left = MAX_POINTS

@@ -1,0 +1,92 @@
+/**
+ * A checkpoint is a stopped copy of a process that has not finished its start. Later
+ * runs fork their node from it, instead of repeating that part of the start.
+ */
+import process from "node:process";
+import { mapVdso } from "./exec.ts";
+import { withInjectedCalls } from "./inject.ts";
+import { cString, libc } from "./libc.ts";
+import {
+  AT_FDCWD,
+  FCNTL,
+  OPEN,
+  SIGNAL,
+  STDERR,
+  STDIN,
+  STDOUT,
+} from "./linux.ts";
+import type { Command } from "./spawn.ts";
+import type { Thread } from "./tasks.ts";
+import { hasEnded, Tracee } from "./tracee.ts";
+import { CALL_AND_TRAP, REGISTERS } from "./x86_64.ts";
+
+/** Makes the new process a child of Gyre, which can then collect it. */
+const CLONE_PARENT = 0x8000;
+
+/** The things outside a process that belong to one run. */
+export interface Surroundings extends Pick<Command, "cwd" | "fds"> {
+  vdsoPath: string;
+}
+
+/** A process that never runs again, with the facts that Gyre had about it. */
+export class Checkpoint<State> {
+  readonly state: State;
+  readonly #tracee: Tracee;
+  readonly #vdsoAddress: number;
+  /** The flags with which a copy opens its stdin, stdout and stderr. */
+  readonly #streamModes: readonly number[];
+
+  /**
+   * Copies the process of a thread. It must have no other thread, and must have opened no
+   * descriptor. The thread's registers must be loaded, and it must be in no system call.
+   */
+  constructor(thread: Thread, vdsoAddress: number, state: State) {
+    this.state = state;
+    this.#vdsoAddress = vdsoAddress;
+    this.#tracee = fork(thread);
+    this.#streamModes = withInjectedCalls(
+      this.#tracee,
+      (inject) =>
+        [STDIN, STDOUT, STDERR].map((fd) => {
+          const closesAtExec = inject("fcntl", fd, FCNTL.GETFD) !== 0;
+          inject("close", fd); // a checkpoint must not keep a pipe open
+          const access = fd === STDIN ? OPEN.RDONLY : OPEN.WRONLY;
+          return closesAtExec ? access | OPEN.CLOEXEC : access;
+        }),
+    );
+  }
+
+  /** Returns the id of a new copy of the process, which is traced and stopped. */
+  restore({ cwd, fds, vdsoPath }: Surroundings): number {
+    const copy = fork(this.#tracee);
+    withInjectedCalls(copy, (inject) => {
+      // Each call returns the lowest free descriptor, so these become 0, 1 and 2.
+      for (const [position, mode] of this.#streamModes.entries()) {
+        const path = cString(`/proc/${process.pid}/fd/${fds[position]}`);
+        inject("openat", AT_FDCWD, path, mode);
+      }
+      inject("chdir", cString(cwd));
+      mapVdso(inject, vdsoPath, this.#vdsoAddress);
+    });
+    return copy.tid;
+  }
+
+  /** Ends the process. */
+  discard(): void {
+    libc.kill(this.#tracee.tid, SIGNAL.SIGKILL);
+    while (!hasEnded(this.#tracee.waitFully()));
+  }
+}
+
+/** Returns a copy of a stopped process, with the same code and registers. */
+function fork(original: Tracee): Tracee {
+  const start = original.get(REGISTERS.instruction);
+  const code = original.read(start, CALL_AND_TRAP.length);
+  const flags = CLONE_PARENT | SIGNAL.SIGCHLD;
+  const pid = withInjectedCalls(original, (inject) => inject("clone", flags));
+  const copy = new Tracee(pid);
+  copy.waitFully();
+  copy.patch(start, code);
+  copy.restoreRegisters(original.copyRegisters());
+  return copy;
+}
