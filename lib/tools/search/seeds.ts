@@ -252,7 +252,9 @@ export class Seeds {
    */
   async #playWhenServed(seed: number, isWanted: IsWanted): Promise<Played> {
     const { cut: fixedCut, demands, firstSeed } = this.#plan;
-    const play = (cut: Cut) => this.#play({ seed, cut, demands }, isWanted);
+    const isOneOfMany = seed !== firstSeed;
+    const play = (cut: Cut) =>
+      this.#play({ seed, cut, demands, isOneOfMany }, isWanted);
     if (fixedCut) return play(fixedCut);
     const testsStart = seed !== firstSeed && seed % EARLY_EVERY === 0;
     if (testsStart) return play({});

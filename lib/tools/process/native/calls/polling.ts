@@ -52,11 +52,20 @@ function afterMs(thread: Thread, ms: number): number {
   return ms < 0 ? Infinity : thread.node.clock.ns + ms * 1e6;
 }
 
-function epollWait(thread: Thread, maskAddress: number): Outcome {
+/**
+ * Returns the end of a wait in `epoll`. Go rounds the time until its next timer down to
+ * whole ms, and then waits for 1 ms more. One longer wait saves a stop for each timer.
+ */
+function epollDeadline(thread: Thread): number {
   const timeoutMs = thread.int(3);
-  if (timeoutMs === 0) return REAL;
+  const isRoundedDown = thread.process.goMonitor !== undefined && timeoutMs > 1;
+  return afterMs(thread, isRoundedDown ? timeoutMs + 1 : timeoutMs);
+}
+
+function epollWait(thread: Thread, maskAddress: number): Outcome {
+  if (thread.int(3) === 0) return REAL;
   const interests = [copyDescriptor(thread, thread.int(0)), POLL.IN];
-  const untilNs = afterMs(thread, timeoutMs);
+  const untilNs = epollDeadline(thread);
   return awaitAny(thread, interests, untilNs, maskAddress, zeroOnTimeout);
 }
 
@@ -68,7 +77,7 @@ function awaitPoller(thread: Thread): Wait {
   thread.process.poller ??= copyDescriptor(thread, thread.int(0));
   const interests = [thread.process.poller, POLL.IN];
   return {
-    untilNs: afterMs(thread, thread.int(3)),
+    untilNs: epollDeadline(thread),
     isReady: () => isAnyReady(interests),
     finish: zeroOnTimeout,
   };
