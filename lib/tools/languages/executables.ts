@@ -2,7 +2,7 @@
  * Finds the executables that the user has built, in the languages that Gyre
  * doesn't build.
  */
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { basename, dirname, join, parse, relative } from "node:path";
 import process from "node:process";
 import { groupBy } from "../../util/group_by.ts";
@@ -13,7 +13,8 @@ import {
   hasMain,
   toolsFor,
 } from "./build_tools.ts";
-import { programFile, runtimeOf } from "./runtimes.ts";
+import { openProgram } from "./open_program.ts";
+import { runtimeOf } from "./runtimes.ts";
 import {
   filesIn,
   isFile,
@@ -200,7 +201,7 @@ export function isExecutable(path: string): boolean {
     // With an extension, the file is the source of an escript, not a build.
     if (ESCRIPT.test(start)) return parse(path).ext === "";
     if (!start.startsWith(MAGIC[process.platform] ?? ELF_MAGIC)) return false;
-    const runtime = runtimeOf(programFile(path, () => readFileSync(path)));
+    const runtime = runtimeOf(openProgram(path));
     return runtime?.compiler === undefined;
   } catch {
     return false; // it is a broken link, or can't be read

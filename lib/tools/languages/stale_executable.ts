@@ -2,7 +2,6 @@
  * Checks whether an executable that the user has built is older than its
  * source, so that Gyre can warn that a test ran old code.
  */
-import { readFileSync } from "node:fs";
 import { basename, dirname, parse } from "node:path";
 import {
   type BuildTool,
@@ -11,7 +10,8 @@ import {
   toolsFor,
 } from "./build_tools.ts";
 import type { StaleBuild } from "./runtime.ts";
-import { programFile, runtimeOf } from "./runtimes.ts";
+import { openProgram } from "./open_program.ts";
+import { runtimeOf } from "./runtimes.ts";
 import { changedMs, pathsIn } from "./shared/folders.ts";
 import { isOlder, staleBuild } from "./shared/stale.ts";
 import {
@@ -110,7 +110,7 @@ function keepAffecting(
 /** Returns the source files that a compiler has listed in a binary, or beside it. */
 function listedSources(path: string): string[] {
   try {
-    const file = programFile(path, () => readFileSync(path));
+    const file = openProgram(path);
     const isBinary = file.has("\0");
     if (!isBinary) return [];
     return runtimeOf(file)?.sourcesOf?.(path, file) ?? [];

@@ -3,12 +3,12 @@
  * probe's report.
  */
 import { Buffer } from "node:buffer";
-import { closeSync, openSync, readFileSync, readSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import process from "node:process";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
 import { orElse } from "../../util/or_else.ts";
+import { openProgram } from "../languages/open_program.ts";
 import type { Coverage, ProgramFile, Runtime } from "../languages/runtime.ts";
 import {
   detectsRaces,
@@ -20,9 +20,6 @@ import type { ProcessTree } from "../system/interface.ts";
 import { system } from "../system/system.ts";
 import { threadsIfBusy } from "./busy_threads.ts";
 import { findProgram } from "./find_program.ts";
-
-/** The size of the pieces in which an executable is searched. */
-const PIECE_BYTES = 1 << 16;
 
 /**
  * The time that a runtime gets for printing its stacks, in ms. Waiting for its
@@ -122,27 +119,9 @@ export function runtimeAt(path: string): Runtime | undefined {
 function openProgramFile(path: string): ProgramFile {
   const file = isAbsolute(path) ? path : findProgram(path);
   if (file === undefined) return programFile(path, () => Buffer.of());
-  const read = () => orElse(() => readFileSync(file), Buffer.of());
+  const program = openProgram(file);
   return {
-    ...programFile(path, read),
-    has: (text) => orElse(() => fileIncludes(file, text), false),
+    ...programFile(path, () => orElse(program.bytes, Buffer.of())),
+    has: (text) => orElse(() => program.has(text), false),
   };
-}
-
-/**
- * Searches a file piece by piece. Reading all of Node.js at once can take a second,
- * which would delay the messages of other runs in real time.
- */
-function fileIncludes(path: string, text: string): boolean {
-  const piece = Buffer.alloc(PIECE_BYTES + text.length);
-  const descriptor = openSync(path, "r");
-  try {
-    for (let at = 0;; at += PIECE_BYTES) {
-      const length = readSync(descriptor, piece, 0, piece.length, at);
-      if (length === 0) return false;
-      if (piece.toString("latin1", 0, length).includes(text)) return true;
-    }
-  } finally {
-    closeSync(descriptor);
-  }
 }

@@ -3,10 +3,10 @@
  * machine. That needs an observer for the program's language, which records
  * stacks and counts lines while the run is repeated.
  */
-import { readFileSync } from "node:fs";
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
 import type { Runtime, Source } from "../languages/runtime.ts";
-import { programFile, runtimeOf, RUNTIMES } from "../languages/runtimes.ts";
+import { openProgram } from "../languages/open_program.ts";
+import { runtimeOf, RUNTIMES } from "../languages/runtimes.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { firstLine, isWebAssembly } from "../process/program_file.ts";
 
@@ -47,7 +47,7 @@ export function needsBuild({ compiler, observer }: Runtime): boolean {
 
 /** Whether a build of a program's source would add line counters that the program lacks. */
 export function lacksCounters(bin: string, source: Source): boolean {
-  const file = programFile(bin, () => readFileSync(bin));
+  const file = openProgram(bin);
   return listObservableRuntimes(bin, source)
     .some(({ observer }) => observer?.hasCounters?.(file) === false);
 }
@@ -70,7 +70,7 @@ function listPossibleRuntimes(
   if (source) {
     return RUNTIMES.filter(({ compiler }) => compiler === source.compiler);
   }
-  const file = programFile(bin, () => readFileSync(bin));
+  const file = openProgram(bin);
   const isScript = firstLine(bin).startsWith("#!") || SHELL.test(file.name);
   if (!isScript) {
     const runtime = runtimeOf(file);

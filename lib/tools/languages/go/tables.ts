@@ -15,7 +15,7 @@ const ENTRY = { code: 0, record: 4, size: 8 };
 const RECORD_NAME = 4;
 
 /** Returns the functions of a program; none if its table has an unknown format. */
-export function functionsOf(elf: Elf): Span[] {
+export function functionsOf(elf: Elf): readonly Span[] {
   const table = elf.section(".gopclntab")?.bytes;
   if (table === undefined) return [];
   const symbols = elf.functions();

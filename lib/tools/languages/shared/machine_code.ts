@@ -37,9 +37,10 @@ export function mutexSites(elf: Elf, language?: LanguageLocks): LockSites {
   const functions = elf.functions();
   const names = language ? [PTHREAD_LOCK, language.lock] : [PTHREAD_LOCK];
   const called = names.flatMap((name) => startsOf(functions, name));
-  const libraries = functions.filter(({ name }) => language?.isLibrary(name));
   const isInLibrary = (address: number) =>
-    libraries.some(({ start, end }) => start <= address && address < end);
+    functions.some(({ name, start, end }) =>
+      start <= address && address < end && language?.isLibrary(name)
+    );
   const takesMutex = (at: number) => TAKE_MUTEX.test(hexAt(code.bytes, at));
   const inlined = scan(code, code, LOCK_PREFIX, takesMutex)
     .filter((address) => !isInLibrary(address));

@@ -2,39 +2,33 @@
  * Reads the facts about the executable that a traced process runs. Each file is
  * read only once.
  */
+import { realpathSync, statSync } from "node:fs";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
-import type {
-  LockSites,
-  PreludeLimit,
-  Runtime,
-} from "../../languages/runtime.ts";
+import { orElse } from "../../../util/or_else.ts";
 import {
-  detectsRaces,
-  programFile,
-  runtimeOf,
-} from "../../languages/runtimes.ts";
-import { Elf, longAt, type Span } from "../../languages/shared/elf.ts";
+  analyseCode,
+  type CodeFacts,
+  withElf,
+} from "../../languages/code_facts.ts";
+import { openProgram } from "../../languages/open_program.ts";
+import type { Runtime } from "../../languages/runtime.ts";
+import { programFile, runtimeOf } from "../../languages/runtimes.ts";
+import { longAt, type Span } from "../../languages/shared/elf.ts";
 import { readProc, readProcBytes } from "./libc.ts";
 
 /** The facts about an executable file. */
-export interface Executable {
+export interface Executable extends CodeFacts {
   path: string;
   runtime: Runtime | undefined;
-  /**
-   * Whether the program was built with ThreadSanitizer, or with a race detector
-   * that uses it.
-   */
-  detectsRaces: boolean;
-  /** The address of the program's first instruction, in the file. */
-  entry: number;
-  /** The addresses of the instructions that take locks. */
-  lockSites: LockSites;
   /** Returns the address ranges of the user's own functions. */
   ownFunctions(): readonly Span[];
-  /** See {@linkcode Runtime.canPollInput}. */
-  canPollInput: boolean;
-  /** See {@linkcode Runtime.prelude}. */
-  prelude: PreludeLimit | undefined;
+}
+
+/** The result of analysing a file in one thread, for all others. */
+export interface Analysis {
+  /** The file's inode and its real path. */
+  file: string;
+  facts: CodeFacts;
 }
 
 /**
@@ -50,6 +44,25 @@ const AT_ENTRY = 9;
 const AUXV_ENTRY = { size: 16, value: 8 };
 
 const executablesByMapping = new Map<string, Executable>();
+/** The analyses of other threads, by their files. */
+const givenFacts = new Map<string, CodeFacts>();
+
+/** Analyses the program at a path, unless that can't be read. It needs no tracer. */
+export function analyse(path: string): Analysis | undefined {
+  return orElse(() => {
+    const realPath = realpathSync(path);
+    const file = openProgram(realPath);
+    return {
+      file: identify(realPath),
+      facts: analyseCode(file, runtimeOf(file)),
+    };
+  }, undefined);
+}
+
+/** Spares this thread an analysis that another has made. */
+export function useAnalysis({ file, facts }: Analysis): void {
+  givenFacts.set(file, facts);
+}
 
 /** Returns the facts about the executable that a process currently runs. */
 export function executableOf(pid: number): Executable {
@@ -72,35 +85,22 @@ export function loadedEntry(pid: number): number {
 
 function readExecutable(pid: number, mapping: string): Executable {
   const path = mapping.slice(mapping.indexOf("/"));
-  const file = programFile(path, () => readProcBytes(`${pid}/exe`));
+  const [, inode] = mapping.split(" ");
+  const mappedFile = `${inode} ${path}`;
+  // The file at that path may have been removed or replaced.
+  const file = orElse(() => identify(path), undefined) === mappedFile
+    ? openProgram(path)
+    : programFile(path, () => readProcBytes(`${pid}/exe`));
   const runtime = runtimeOf(file);
-  const facts: Executable = {
+  const { ownFunctions } = runtime ?? {};
+  return {
+    ...givenFacts.get(mappedFile) ?? analyseCode(file, runtime),
     path,
     runtime,
-    detectsRaces: false,
-    entry: 0,
-    lockSites: [],
-    ownFunctions: () => [],
-    canPollInput: false,
-    prelude: runtime?.prelude === true ? {} : undefined,
+    ownFunctions: () => ownFunctions ? withElf(file, [], ownFunctions) : [],
   };
-  if (runtime?.lockSites === undefined) return facts;
-  facts.detectsRaces = detectsRaces(file);
-  try {
-    const elf = new Elf(file.bytes());
-    return {
-      ...facts,
-      entry: elf.entry,
-      lockSites: runtime.lockSites(elf),
-      ownFunctions: () => runtime.ownFunctions?.(elf) ?? [],
-      canPollInput: runtime.canPollInput?.(elf) ?? false,
-      prelude: typeof runtime.prelude === "function"
-        ? runtime.prelude(elf)
-        : undefined,
-    };
-  } catch (error) {
-    // The kernel needs none of the tables, so a packer may have damaged them.
-    if (error instanceof RangeError) return facts;
-    throw error;
-  }
+}
+
+function identify(path: string): string {
+  return `${statSync(path, { bigint: true }).ino} ${path}`;
 }

@@ -1,4 +1,6 @@
 /** Passes runs of programs to the workers, and their results back. */
+import { memoized } from "../../../util/memoized.ts";
+import { analyse, type Analysis } from "../../process/native/executable.ts";
 import { createRunFolder, removeRunFolder } from "../../process/run_folder.ts";
 import { parseExact, stringifyExact } from "../../../util/exact_json.ts";
 import type { Demands } from "../judge.ts";
@@ -13,6 +15,8 @@ export interface Task {
   /** The worker's number, from 0. */
   core: number;
   folder: string;
+  /** The analysis of the program's code, so that no worker has to make it. */
+  analysis: Analysis | undefined;
   /** The time without progress after which the run is ended. */
   stallMs: number;
 }
@@ -24,7 +28,9 @@ export interface Task {
 export function playIn(workers: Workers<Task>): Play {
   /** Each worker's runs use the same path, because its checkpoints contain that path. */
   const pathsByCore = new Map<number, string>();
+  const analyseOnce = memoized(analyse);
   return (run, demands) => {
+    const analysis = analyseOnce(run.bin);
     // A worker that is terminated can't remove its run's folder.
     let folder: string | undefined;
     const removeFolder = () => {
@@ -35,7 +41,7 @@ export function playIn(workers: Workers<Task>): Play {
       folder = createRunFolder(pathsByCore.get(core));
       pathsByCore.set(core, folder);
       const stallMs = worker.stallSeconds * 1000;
-      const task = { run, demands, core, folder, stallMs };
+      const task = { run, demands, core, folder, stallMs, analysis };
       const played = await worker.ask<PlayedRun>(task).finally(removeFolder);
       return convertValuesInPlace(played, (text) => parseExact(String(text)));
     }).finally(removeFolder);

@@ -2,6 +2,7 @@
 import { leaveLimitToSearch } from "../../modules/guarded_call.ts";
 import { loadWorkloadFile } from "../../modules/workload_file.ts";
 import { LockExperiment } from "../../process/lock_experiment.ts";
+import { useAnalysis } from "../../process/native/executable.ts";
 import { openMachine } from "../../process/open_machine.ts";
 import { unexpectedText } from "../../report/terminal/unexpected_error.ts";
 import { playRun } from "./play_run.ts";
@@ -15,8 +16,9 @@ const ALIVE_MS = 50;
 let lastHeartbeatMs = 0;
 
 const send = joinParent<Task, Answer>(async (task) => {
-  const { run, demands, core, folder, stallMs } = task;
+  const { run, demands, core, folder, stallMs, analysis } = task;
   try {
+    if (analysis) useAnalysis(analysis);
     if (run.workloadFile) await loadWorkloadFile(run.workloadFile);
     const experiment = run.experiment
       ? new LockExperiment(run.experiment)

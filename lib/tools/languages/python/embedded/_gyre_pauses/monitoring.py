@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import atexit
 import sys
-from functools import lru_cache
 
 from _gyre_files import is_own
 
@@ -25,9 +24,10 @@ TOOL = 4
 # The flag of a class that is written in Python.
 HEAP_TYPE = 1 << 9
 # Python has special instructions for these calls, which never switch threads.
-NEVER_SWITCH = (len, isinstance, type, list.append)
+NEVER_SWITCH = {id(call) for call in (len, isinstance, type, list.append)}
 
-watched: set[CodeType] = set()
+# The user's code, and the lines of its offsets, by id. Hashing code would take much longer.
+watched: dict[int, tuple[CodeType, dict[int, int | None]]] = {}
 
 
 def start() -> Callable[[Function], Function]:
@@ -51,8 +51,8 @@ def start() -> Callable[[Function], Function]:
 
 
 def watch(code: CodeType) -> None:
-    if is_own(code.co_filename) and code not in watched:
-        watched.add(code)
+    if is_own(code.co_filename) and id(code) not in watched:
+        watched[id(code)] = (code, {})
         monitoring.set_local_events(TOOL, code, EVENTS.JUMP | EVENTS.CALL)
 
 
@@ -79,10 +79,12 @@ def on_return_from_c(code: CodeType, offset: int, callee: Any, argument: Any) ->
 def may_switch_after(callee: Any) -> bool:
     # Since 3.13, Python calls the __init__ of a class like any function.
     is_python_class = issubclass(type(callee), type) and callee.__flags__ & HEAP_TYPE
-    return not is_python_class and all(callee is not one for one in NEVER_SWITCH)
+    return not is_python_class and id(callee) not in NEVER_SWITCH
 
 
-@lru_cache(maxsize=None)
 def line_at(code: Any, offset: int) -> int | None:
-    lines = (line for start, end, line in code.co_lines() if start <= offset < end)
-    return next(lines, None)
+    _, known = watched[id(code)]
+    if offset not in known:
+        lines = (line for start, end, line in code.co_lines() if start <= offset < end)
+        known[offset] = next(lines, None)
+    return known[offset]

@@ -50,6 +50,8 @@ usual_interval = sys.getswitchinterval()
 repaid_at = 0.0
 # How often threads have come to each line, by file and line.
 visits: dict[tuple[str, int], int] = {}
+# Whether the seed has chosen a line for pauses, by its number.
+choices: dict[int, bool] = {}
 # For each line, the time of its last visit, and the visits since its last rest.
 activity: dict[tuple[str, int], tuple[float, int]] = {}
 # The kinds of code in which pauses were left out.
@@ -108,7 +110,9 @@ def reach(code: CodeType, line: int | None) -> None:
         # A negative visit gives a draw that is independent of the one in `pause`.
         is_chosen = has_rested(place) and draw(line, -visit) < plan["share"]
     else:
-        is_chosen = draw(line, 0) < plan["share"]
+        if line not in choices:
+            choices[line] = draw(line, 0) < plan["share"]
+        is_chosen = choices[line]
     experiment = plan.get("experiment")
     if experiment is None:
         if is_chosen:
@@ -135,8 +139,10 @@ def pause(action: str, line: int, visit: int) -> None:
     """Pauses at every other visit, so that later points of a line get their turn."""
     global has_spared_handler, repaid_at
     now = monotonic()
+    if repaid_at > now + period:
+        return
     luck = draw(line, visit)
-    if luck < 0.5 or repaid_at > now + period:
+    if luck < 0.5:
         return
     if is_in_signal_handler(sys._getframe()):
         has_spared_handler = True

@@ -8,9 +8,10 @@ from types import CodeType, FrameType, FunctionType, MethodType
 
 
 def is_in_signal_handler(frame: FrameType | None) -> bool:
-    handlers = {code_of(_signal.getsignal(one)) for one in range(1, _signal.NSIG)}
+    handlers = filter(callable, map(_signal.getsignal, range(1, _signal.NSIG)))
+    ids = {id(code_of(handler)) for handler in handlers}
     while frame:
-        if frame.f_code in handlers:
+        if id(frame.f_code) in ids:
             return True
         frame = frame.f_back
     return False
