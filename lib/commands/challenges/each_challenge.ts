@@ -6,7 +6,6 @@ import { unlessInterrupted } from "../program/build.ts";
 import { describeIgnored } from "../saved/location.ts";
 import { refuseCommandAsBin } from "../suggestions/command_as_bin.ts";
 import { withSaveCommand } from "../suggestions/save_command.ts";
-import { runTable } from "../table/run_table.ts";
 import { malformedChallenges, misplacedChallenge } from "./arguments.ts";
 import {
   type ChallengeCommand,
@@ -100,8 +99,11 @@ async function runInTurn<T extends Flags, Options>(
 ): Promise<Grade> {
   const grades: Grade[] = [];
   for (const selection of selections) {
-    const grade = selection.table
-      ? await runTable(command, selection, selection.table, workshop)
+    const { table } = selection;
+    // The modules of a table take a while to load.
+    const grade = table
+      ? await (await import("../table/run_table.ts"))
+        .runTable(command, selection, table, workshop)
       : await runOne(command, selection, workshop);
     grades.push(grade);
     if (grade === "interrupted") break;

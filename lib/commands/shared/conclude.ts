@@ -37,7 +37,7 @@ import { failureKind } from "../../tools/search/judge.ts";
 import { lackOfObserver } from "../../tools/source_lines/observable.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 import type { RunContext } from "../challenges/command.ts";
-import { lookForLines, type Repeatable } from "./look_for_lines.ts";
+import type { Repeatable } from "./look_for_lines.ts";
 import {
   suggestAllAfterPass,
   suggestForReport,
@@ -102,6 +102,8 @@ async function withLines(
   examined: Failed,
   context: RunContext,
 ): Promise<RunResult> {
+  // A pass doesn't need these modules, which take a while to load.
+  const { lookForLines } = await import("./look_for_lines.ts");
   const found = await lookForLines(run, examined, context);
   const diagnosis = diagnose(run, found, examined);
   const json = { ...resultsOf(run, diagnosis), lines: found.lines };

@@ -1,4 +1,7 @@
-/** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
+/**
+ * `gyre test`: runs Maelstrom's exercises for nodes in any language. Each module costs
+ * time to load, so those that a plain test doesn't need are loaded on demand.
+ */
 import process from "node:process";
 import { maelstromLines } from "../../tools/report/terminal/maelstrom_lines.ts";
 import type { Flags } from "../../util/command_line.ts";
@@ -12,9 +15,6 @@ import { typedCommand } from "../suggestions/typed_command.ts";
 import { isNamedMaelstrom } from "./maelstrom_name.ts";
 import { prepareTest } from "./prepare.ts";
 import { type GradedTest, runTest } from "./run.ts";
-import { runSamples } from "./samples/command.ts";
-import { joinRound } from "./watch/join.ts";
-import { watch } from "./watch/watch.ts";
 
 /** The parts of `gyre test` that worker threads need too. {@linkcode main} adds the rest. */
 export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
@@ -30,10 +30,11 @@ export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
   },
   passesNumbersOn: true,
   prepare: prepareTest,
-  run: (test, context) =>
-    test.samples
-      ? runSamples(test.samples, test, context)
-      : runTest(test, context),
+  async run(test, context) {
+    if (!test.samples) return await runTest(test, context);
+    const { runSamples } = await import("./samples/command.ts");
+    return await runSamples(test.samples, test, context);
+  },
 };
 
 /** Runs `gyre test`, and returns its exit code. */
@@ -44,6 +45,7 @@ export async function main(
   if (process.env[ROUND_VARIABLE] === undefined) return testEach(args, self);
   // This process is a round of a watch. Only a round loads the search, which would slow the start of other tests.
   const { searchBriefly } = await import("./watch/search.ts");
+  const { joinRound } = await import("./watch/join.ts");
   const round = await joinRound();
   if (!round) return 0; // the watch has ended before it needed this process
   return testEach(round.args, self, { round, search: searchBriefly });
@@ -67,6 +69,9 @@ function testEach(
     search,
     findsExercise: !isNamedMaelstrom(),
     prepare: (request, workshop) => prepareTest(request, workshop, round),
-    watch: ({ values }, typed) => watch(self, values, typed),
+    async watch({ values }, typed) {
+      const { watch } = await import("./watch/watch.ts");
+      return await watch(self, values, typed);
+    },
   }, args);
 }

@@ -5,10 +5,7 @@ import { pathToFileURL } from "node:url";
 import { isFile } from "../../tools/languages/shared/folders.ts";
 import { toLoadableUrl } from "../../tools/modules/loadable_url.ts";
 import { WorkloadError } from "../../tools/modules/workload_error.ts";
-import {
-  loadWorkloadFile,
-  type WorkloadFile,
-} from "../../tools/modules/workload_file.ts";
+import type { WorkloadFile } from "../../tools/modules/workload_file.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 import { closestName } from "../../util/suggest.ts";
@@ -39,6 +36,9 @@ export async function loadExercise(path: string): Promise<void> {
     throw new WorkloadError(`it can't be loaded: ${errorMessage(error)}`);
   });
   const file = { path, url, name: basename(path) };
+  const { loadWorkloadFile } = await import(
+    "../../tools/modules/workload_file.ts"
+  );
   const { settings, ...others } = await loadWorkloadFile(file);
   const misspelt = Object.keys(others).find((name) =>
     closestName(name, ["settings"])

@@ -37,6 +37,7 @@ export const EACH_LANGUAGE: Checks = {
     ),
     short: tests(
       "tools/process/native/calls.system",
+      "tools/process/native/checkpoints.system",
       "tools/process/native/forks.system",
       "tools/process/native/go_stdin.system",
       "tools/process/native/isolation.system",

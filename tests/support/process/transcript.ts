@@ -29,6 +29,8 @@ export interface Script {
   seed?: number;
   pace?: Pace;
   stopsAtOutput?: boolean;
+  /** The run's folder. With one, the run uses and leaves checkpoints, as in a search. */
+  folder?: string;
   /** Acts on the program once it has been started. */
   play?(process: NodeProcess, time: TestTime): unknown;
 }
@@ -40,6 +42,7 @@ export async function transcriptOf(
     seed = 1,
     pace = { busyMs: 0.1, interleaves: false },
     stopsAtOutput = false,
+    folder,
     play,
   }: Script = {},
 ): Promise<Transcript> {
@@ -48,6 +51,7 @@ export async function transcriptOf(
     seed,
     pace,
     date: "2024-01-01",
+    folder,
   });
   const { time } = machine;
   const lines: string[] = [];

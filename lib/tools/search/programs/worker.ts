@@ -1,6 +1,5 @@
 /** The worker of `gyre sim --bin`: plays runs, one after the other. */
 import { leaveLimitToSearch } from "../../modules/guarded_call.ts";
-import { loadWorkloadFile } from "../../modules/workload_file.ts";
 import { LockExperiment } from "../../process/lock_experiment.ts";
 import { useAnalysis } from "../../process/native/executable.ts";
 import { openMachine } from "../../process/open_machine.ts";
@@ -19,7 +18,12 @@ const send = joinParent<Task, Answer>(async (task) => {
   const { run, demands, core, folder, stallMs, analysis } = task;
   try {
     if (analysis) useAnalysis(analysis);
-    if (run.workloadFile) await loadWorkloadFile(run.workloadFile);
+    if (run.workloadFile) {
+      const { loadWorkloadFile } = await import(
+        "../../modules/workload_file.ts"
+      );
+      await loadWorkloadFile(run.workloadFile);
+    }
     const experiment = run.experiment
       ? new LockExperiment(run.experiment)
       : undefined;

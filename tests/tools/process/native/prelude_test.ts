@@ -1,0 +1,122 @@
+/** The first part of a start, which is the same for all seeds. */
+import { assert, assertEquals } from "@std/assert";
+import { notDeepEqual } from "node:assert/strict";
+import {
+  isRepeatable,
+  readPath,
+} from "../../../../lib/tools/process/native/repeatable_calls.ts";
+import type { CallName } from "../../../../lib/tools/process/native/x86_64.ts";
+import { shuffleIndex } from "../../../../lib/tools/process/process_ids.ts";
+import { differsBetweenRuns } from "../../../../lib/tools/process/run_folder.ts";
+import {
+  A,
+  B,
+  FakeNode,
+  firstRandomBytes,
+  START_NS,
+} from "../../../support/process/fake_node.ts";
+import { FakeProgram } from "../../../support/process/fake_program.ts";
+
+const WITH_PRELUDE = { prelude: {} };
+
+Deno.test("prelude: it takes no time, and ends before a call that is not repeatable", () => {
+  const timesOf = (facts: object) => {
+    const times: number[] = [];
+    using node = new FakeProgram(function* (task, { clock }) {
+      for (
+        const call of ["getpid", "gettid", "sched_yield", "getpid"] as const
+      ) {
+        yield* task.call(call);
+        times.push(clock.ns - START_NS);
+      }
+    }, facts);
+    node.run();
+    return times;
+  };
+  assertEquals(timesOf(WITH_PRELUDE), [0, 0, 3000, 6000]);
+  assertEquals(timesOf({}), [3000, 6000, 9000, 12_000]);
+  assertEquals(timesOf({ path: "/usr/bin/env" }), [0, 0, 3000, 6000]);
+});
+
+Deno.test("prelude: it sees the clock of the launch, which then jumps to the node's own start", () => {
+  const times: number[] = [];
+  using node = new FakeProgram(function* (task, { clock }) {
+    for (const call of ["getpid", "sched_yield"] as const) {
+      yield* task.call(call);
+      times.push(clock.ns - START_NS);
+    }
+  }, WITH_PRELUDE);
+  node.clock.advanceTo(500, 0);
+  node.run();
+  assertEquals(times, [0, 503_000]);
+});
+
+Deno.test("prelude: once a program has looked at its stdin, its random bytes come from the seed", () => {
+  using node = new FakeProgram(function* (task) {
+    yield* task.call("fstat", [1], -1);
+    yield* task.call("getrandom", [A, 4]);
+    yield* task.call("getrandom", [A + 4, 4]);
+    yield* task.call("fstat", [0], -1);
+    yield* task.call("getrandom", [B, 4]);
+  }, WITH_PRELUDE);
+  node.run();
+  const at = (address: number) => node.memory.subarray(address, address + 4);
+  assertEquals(at(B), firstRandomBytes(20).subarray(16));
+  notDeepEqual(at(A), at(A + 4));
+});
+
+Deno.test("prelude: a call is repeatable only if it leaves the outside world as it is", () => {
+  using node = new FakeNode();
+  const decide = ([name, ...args]: [CallName, ...number[]]) => {
+    node.task(node.main.tid).enter(name, ...args);
+    node.main.loadRegisters();
+    return isRepeatable(node.main);
+  };
+  const [writeOnly, create, closeOnExec] = [1, 0x40, 0x80000];
+  const pairs: [CallName, ...number[]][][] = [
+    [["openat", 0, A, closeOnExec], ["openat", 0, A, writeOnly]],
+    [["open", A, 0], ["open", A, create]],
+    [["close", 3], ["close", 2]],
+    [["mmap", 0, 1, 3, 2], ["mmap", 0, 1, 3, 1]], // private, or shared
+    [["mmap", 0, 1, 1, 1], ["write", 2]],
+    [["madvise", A, 1, 15], ["madvise", A, 1, 18]],
+    [["fcntl", 0, 3], ["fcntl", 0, 4]], // get the flags, or set them
+    [["ioctl", 0, 0x5401], ["ioctl", 0, 0x5421]],
+    [["futex", A, 129], ["futex", A, 128]], // wake, or wait
+    [["stat", A], ["read", 0]],
+    [["getpid"], ["clone"]],
+    [["prctl", 0x53564d41], ["prctl", 1]],
+  ];
+  for (const pair of pairs) {
+    assertEquals(pair.map(decide), [true, false], JSON.stringify(pair));
+  }
+  node.memory.write("/lib/é.py\0", B);
+  const pathOf = (
+    ...call: [CallName, ...number[]]
+  ) => (decide(call), readPath(node.main));
+  assertEquals(
+    [pathOf("stat", B), pathOf("openat", 0, B), pathOf("close", B)],
+    ["/lib/é.py", "/lib/é.py", ""],
+  );
+});
+
+Deno.test("prelude: the files in a run's folder differ between runs, except for Gyre's modules", () => {
+  const differs = (path: string) => differsBetweenRuns(path, "/tmp/gyre-run-1");
+  const ofRun = [
+    "state",
+    "../x",
+    "/tmp/gyre-run-1/tmp/a",
+    "/tmp/gyre-run-1/plan",
+  ];
+  const fixed = ["", "/usr/lib/a.py", "/tmp/gyre-run-1/gyre-python/a.py"];
+  assert(ofRun.every(differs) && !fixed.some(differs));
+});
+
+Deno.test("prelude: the processes of a run get different numbers, which the seed deals from a few", () => {
+  const numbersOf = (seed: number, length: number) =>
+    Array.from({ length }, (_, index) => shuffleIndex(index, seed));
+  const runs = Array.from({ length: 50 }, (_, seed) => numbersOf(seed, 25));
+  assert(runs.every((numbers) => new Set(numbers).size === 25));
+  assertEquals(new Set(runs.flat()).size, 32);
+  assertEquals(new Set(runs.map(([first]) => first)).size, 8);
+});
