@@ -10,6 +10,7 @@ import {
   isFile,
   isInside,
 } from "../../../tools/languages/shared/folders.ts";
+import { VERSION_FILES } from "../../../tools/process/shims/skip_shim.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { FILE_NAME } from "../../saved/location.ts";
 
@@ -103,6 +104,7 @@ function followLink(
 
 function isSource(path: string): boolean {
   const name = basename(path);
+  if (VERSION_FILES.includes(name)) return true;
   if (name.startsWith(".") || BUILD_OUTPUT.test(name)) return false;
   return name === FILE_NAME || MANIFESTS.includes(name) ||
     hasWatchedEnding(name);

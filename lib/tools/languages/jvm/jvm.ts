@@ -30,6 +30,9 @@ const FRAME =
   /^\tat (?:[\w.@-]*\/)*?([^/\s]+|\S+\$\$Lambda\S+)\((?:.*\/)?([^:]*)(?::(\d+))?\)$/;
 /** Matches the methods in the standard libraries of the JVM's languages. */
 const LIBRARY = /^(javax?|jdk|sun|com\.sun|kotlinx?|scala|clojure\.lang)\./;
+/** Matches the methods in the usual libraries for JSON. A jar doesn't show which of its classes are the user's. */
+const JSON_LIBRARY =
+  /^(com\.(fasterxml|google\.gson|eclipsesource\.json)|tools\.jackson|org\.json)\./;
 /**
  * Matches the error for a class from a newer Java. The launcher prints it
  * without a stack, below a line that gives no reason.
@@ -123,7 +126,7 @@ function framesOf(lines: readonly string[]): Frame[] {
   return stack.flatMap((text) => {
     const [, name, file, line] = FRAME.exec(text) ?? [];
     if (name === undefined) return [];
-    const isOwn = !LIBRARY.test(name);
+    const isOwn = !LIBRARY.test(name) && !JSON_LIBRARY.test(name);
     return { name, file, line: line ? Number(line) : undefined, isOwn };
   });
 }

@@ -13,7 +13,7 @@ import { askThroughShim } from "./ask.ts";
 import { followFirstLine } from "./first_line.ts";
 
 /** The files with which a project may select a version of its interpreter. */
-const VERSION_FILES: readonly string[] = [
+export const VERSION_FILES: readonly string[] = [
   ".python-version",
   ".ruby-version",
   ".node-version",

@@ -163,6 +163,15 @@ posixTest(
   },
 );
 
+posixTest("watch: a file that selects the interpreter is watched", () => {
+  const names = [".python-version", ".tool-versions", "mise.toml"];
+  const folder = emptyFiles(names);
+  assertEquals(
+    listSources([folder]).sort(),
+    names.map((name) => join(folder, name)),
+  );
+});
+
 posixTest(
   "watch: a linked folder is listed once, and counts as a level",
   () => {
