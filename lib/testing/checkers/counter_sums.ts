@@ -1,5 +1,5 @@
 /** The values that a counter can have if some of its additions may not have happened. */
-import { addToGroup } from "../../util/group_by.ts";
+import { addToGroup, groupBy } from "../../util/group_by.ts";
 import type { HistoryEntry } from "./history.ts";
 import { type Incarnations, processOf } from "./incarnations.ts";
 
@@ -49,9 +49,27 @@ export function possibleSums(
   }
   return sumChoices([
     [certainSum],
-    ...uncertainDeltas.map((delta) => [0, delta]),
+    ...bundle(uncertainDeltas).map((delta) => [0, delta]),
     ...Array.from(byCrashedProcess.values(), sumsUntilCrash),
   ]);
+}
+
+/**
+ * Replaces equal amounts with a few bundles whose subsets have the same sums. For
+ * example, ten times 1 becomes 1, 2, 4 and 3. Each amount costs a pass over all sums.
+ */
+function bundle(deltas: readonly number[]): number[] {
+  const bundles: number[] = [];
+  for (const [delta, equals] of groupBy(deltas, (delta) => delta)) {
+    for (
+      let size = 1, left = equals.length;
+      left > 0;
+      left -= size, size *= 2
+    ) {
+      bundles.push(delta * Math.min(size, left));
+    }
+  }
+  return bundles;
 }
 
 /**

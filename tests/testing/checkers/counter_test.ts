@@ -196,3 +196,11 @@ Deno.test("counter in memory: a crash may lose all additions, even those that to
     [-3, 0],
   );
 });
+
+Deno.test("counter: any number of equal uncertain additions may have happened, but no more", () => {
+  for (let count = 0; count <= 8; count++) {
+    const adds = Array.from({ length: count }, () => maybeAdd(1));
+    const sums = Array.from({ length: count + 1 }, (_, sum) => sum);
+    assertEquals(allowed(adds, {}, { final: true }), sums);
+  }
+});

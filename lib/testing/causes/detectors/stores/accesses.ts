@@ -8,7 +8,7 @@ import { isAddition } from "../../../checkers/data_kind.ts";
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import { isStore, type TracedMessage } from "../../messages/message.ts";
 import type { MessageTable } from "../../messages/table.ts";
-import { isSentDuring } from "../../messages/timing.ts";
+import { isAtOrBefore, isSentDuring } from "../../messages/timing.ts";
 import { areEqual } from "./versions.ts";
 
 /** A request that a store has answered. */
@@ -132,6 +132,30 @@ export function isDuringAny(
   operations: readonly HistoryEntry[],
 ): boolean {
   return operations.some((operation) => isDuring(access, operation));
+}
+
+/**
+ * Returns the accesses that their nodes made while serving no operation. It
+ * takes one pass, where {@linkcode isDuringAny} would take one for each access.
+ */
+export function selectBackground(
+  accesses: readonly Access[],
+  history: readonly HistoryEntry[],
+): Access[] {
+  // Of a node's operations that have begun, the one that ends last decides.
+  const lastToEnd = new Map<string, HistoryEntry>();
+  const unbegun = history.toSorted((a, b) => b.invokedAt - a.invokedAt);
+  return accesses.toSorted((a, b) => a.request.sentMs - b.request.sentMs)
+    .filter((access) => {
+      const { src, sentMs } = access.request;
+      while (isAtOrBefore(unbegun.at(-1)?.invokedAt ?? Infinity, sentMs)) {
+        const begun = unbegun.pop()!;
+        const latestEndMs = lastToEnd.get(begun.node)?.completedAt ?? -Infinity;
+        if (begun.completedAt > latestEndMs) lastToEnd.set(begun.node, begun);
+      }
+      const operation = lastToEnd.get(src);
+      return operation === undefined || !isDuring(access, operation);
+    });
 }
 
 /**

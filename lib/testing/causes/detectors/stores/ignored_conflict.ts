@@ -10,7 +10,7 @@ import {
   findPendingAdditions,
   isConflict,
   isDuring,
-  isDuringAny,
+  selectBackground,
 } from "./accesses.ts";
 import { type FaultyUpdate, toFaultyUpdate } from "./misuse.ts";
 import { areEquivalent } from "./versions.ts";
@@ -37,9 +37,7 @@ export function findIgnoredConflict(
     .slice(0, MAX_EXAMINED_CONFLICTS);
   // A node that stores its sum in the background may retry after it has replied
   // to the client.
-  const storesInBackground = conflicts.some((conflict) =>
-    !isDuringAny(conflict, history)
-  );
+  const storesInBackground = selectBackground(conflicts, history).length > 0;
   if (storesInBackground) return undefined;
 
   for (const conflict of conflicts) {

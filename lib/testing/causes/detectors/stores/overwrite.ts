@@ -16,6 +16,7 @@ import {
   type Access,
   findPendingAdditions,
   isDuringAny,
+  selectBackground,
   toStoreKey,
 } from "./accesses.ts";
 import { explainsProblem } from "./missed_version.ts";
@@ -67,9 +68,14 @@ export function findOverwrite(
   subject: Subject,
 ): Overwrite | undefined {
   if (!UPDATED_KINDS.has(subject.table.dataKind)) return undefined;
+  const backgroundKeys = new Set(
+    selectBackground(allAccesses, subject.history).map(({ storeKey }) =>
+      storeKey
+    ),
+  );
   for (const replacement of listReplacements(suspects, subject)) {
     if (!concernsProblem(replacement, subject)) continue;
-    const cause = explainReplacement(replacement, allAccesses, subject);
+    const cause = explainReplacement(replacement, backgroundKeys, subject);
     if (cause) return cause;
   }
   return undefined;
@@ -119,7 +125,7 @@ function concernsProblem(
  */
 function explainReplacement(
   replacement: Replacement,
-  allAccesses: readonly Access[],
+  backgroundKeys: ReadonlySet<string>,
   subject: Subject,
 ): Overwrite | undefined {
   if (replacement.write.request.body.type === "cas") {
@@ -129,7 +135,7 @@ function explainReplacement(
 
   const readReply = findTriggeringReply(replacement, subject);
   if (readReply) return explainWriteAfterRead(replacement, readReply, subject);
-  const outdatedRead = findOutdatedRead(replacement, allAccesses, subject);
+  const outdatedRead = findOutdatedRead(replacement, backgroundKeys, subject);
   return outdatedRead
     ? toOverwriteAfterRead(replacement, outdatedRead.reply)
     : explainBlindWrite(replacement, subject);
@@ -242,18 +248,15 @@ function findPrecedingReadReply(
  */
 function findOutdatedRead(
   { write, replaced, lastRead, crash }: Replacement,
-  allAccesses: readonly Access[],
+  backgroundKeys: ReadonlySet<string>,
   subject: Subject,
 ): Access | undefined {
   if (lastRead === undefined || crash) return undefined;
   if (lastRead.reply.arrivedMs > write.request.sentMs) return undefined;
   if (areEquivalent(lastRead.value, replaced.value, subject)) return undefined;
+  if (backgroundKeys.has(write.storeKey)) return undefined;
   const additions = findPendingAdditions(lastRead, subject.table);
-  if (!isDuringAny(write, additions)) return undefined;
-  const hasBackgroundUse = allAccesses.some((access) =>
-    access.storeKey === write.storeKey && !isDuringAny(access, subject.history)
-  );
-  return hasBackgroundUse ? undefined : lastRead;
+  return isDuringAny(write, additions) ? lastRead : undefined;
 }
 
 /**

@@ -1,8 +1,10 @@
 import { assertEquals } from "@std/assert";
 import {
+  type Access,
   findPendingAdditions,
   findWriteOfSameValue,
   replayStores,
+  selectBackground,
   selectUntil,
 } from "../../../../../lib/testing/causes/detectors/stores/accesses.ts";
 import { historyOf } from "../../../../support/checkers/history.ts";
@@ -94,5 +96,24 @@ Deno.test("the source of a value is the last access that stored it", () => {
       findWriteOfSameValue(access)?.request.src
     ),
     [undefined, undefined, "n1"],
+  );
+});
+
+Deno.test("an access is in the background unless one of its node's operations spans it", () => {
+  const accessAt = (sentMs: number) =>
+    ({
+      request: { src: "n0", sentMs },
+      reply: { sentMs: sentMs + 1 },
+    }) as Access;
+  const history = historyOf([
+    { f: "add", node: "n0", invokedAt: 10, completedAt: 30 },
+    { f: "add", node: "n0", invokedAt: 12, completedAt: 14 },
+    { f: "add", node: "n1", invokedAt: 35, completedAt: 60 },
+    { f: "add", node: "n0", invokedAt: 50, completedAt: 55 },
+  ]);
+  const accesses = [50, 5, 10, 20, 30, 40].map(accessAt);
+  assertEquals(
+    selectBackground(accesses, history).map(({ request }) => request.sentMs),
+    [5, 30, 40],
   );
 });
