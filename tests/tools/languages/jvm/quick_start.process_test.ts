@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { assertEquals } from "@std/assert";
 import { zipSync } from "../../../../lib/tools/languages/jvm/zip.ts";
+import { filesIn } from "../../../../lib/tools/languages/shared/folders.ts";
 import type { Variables } from "../../../../lib/tools/languages/runtime.ts";
 import { prepareStarts } from "../../../../lib/tools/languages/runtimes.ts";
 import {
@@ -14,7 +15,12 @@ import {
 
 /** Copies the list of classes as its archive, or prints its settings. `REFUSED` is an option that it fails with. */
 const JAVA = String.raw`#!/bin/sh
-if [ "$1" = -Xshare:dump ]; then exec /bin/cp "${"${3#*=}"}" "${"${4#*=}"}"; fi
+if [ "$1" = -Xshare:dump ]; then
+  /bin/cp "${"${3#*=}"}" "${"${4#*=}"}"
+  [ "$5" = -cp ] && [ -f "${"${6%%:*}"}" ] && [ ! -f "${"${6%/*}"}/broken" ]
+  exit
+fi
+pwd > "$ROOT/scratch"
 case "$JDK_JAVA_OPTIONS $JAVA_TOOL_OPTIONS" in
   *"$REFUSED"*) exit 1 ;;
   *--list-modules*) ;;
@@ -163,3 +169,11 @@ posixTest(
     assertEquals(existsSync(join(java.root, "ran")), false);
   },
 );
+
+posixTest("Java: a failed archive leaves no files behind", async () => {
+  using java = install({ broken: "" });
+  assertEquals(await java.prepare(), undefined);
+  const scratch = readFileSync(join(java.root, "scratch"), "utf8").trim();
+  assertEquals(existsSync(scratch), false);
+  assertEquals(filesIn(join(java.root, "cache"), 5, () => false), []);
+});
