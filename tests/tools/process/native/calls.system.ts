@@ -115,7 +115,7 @@ if pid == 0: print(os.getpid(), os.getppid()); time.sleep(100)
 time.sleep(1); os.kill(pid, signal.SIGTERM); print(os.waitpid(pid, 0))
 try: os.kill(1, 0)
 except ProcessLookupError: print("alone")`),
-    ["0 s: 5000002 5000001", "1 s: (5000002, 15)", "1 s: alone"],
+    [`0 s: ${ID + 1} ${ID}`, `1 s: (${ID + 1}, 15)`, "1 s: alone"],
   ],
   "a new file has the virtual time": [
     python(`
@@ -186,6 +186,13 @@ show(lambda: signal.sigtimedwait([signal.SIGUSR1], 0.01))`);
   const { lines } = await transcriptOf([file!, ...args]);
   assertEquals(lines, real.trimEnd().split("\n"));
 });
+import {
+  firstProcessId,
+  shuffleIndex,
+} from "../../../../lib/tools/process/process_ids.ts";
+
+/** The id of the first process of seed 1. */
+const ID = firstProcessId(shuffleIndex(0, 1));
 
 Deno.test("native: the seed decides random bytes", async () => {
   const command = python(`

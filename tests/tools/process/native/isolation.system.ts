@@ -97,7 +97,7 @@ Deno.test("native: more nodes need no more than a page of pipe buffers each", as
   const pace = { busyMs: 0, interleaves: false };
   const machine = await openMachine({ bin: PYTHON, seed: 1, pace });
   const code = `import fcntl, os
-for fd in range(3): print(os.fstat(fd).st_ino, fcntl.fcntl(fd, 1032))`;
+for fd in range(3): print(os.readlink(f"/proc/self/fd/{fd}"), fcntl.fcntl(fd, 1032))`;
   const pipes = new Set<string>();
   const onLine = (line: string) => pipes.add(line);
   const nodes = await Promise.all(
