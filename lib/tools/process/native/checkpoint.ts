@@ -16,12 +16,32 @@ import {
   STDOUT,
 } from "./linux.ts";
 import type { Command } from "./spawn.ts";
-import type { Thread } from "./tasks.ts";
+import type { Process, Thread } from "./tasks.ts";
 import { hasEnded, Tracee } from "./tracee.ts";
 import { CALL_AND_TRAP, REGISTERS } from "./x86_64.ts";
 
 /** Makes the new process a child of Gyre, which can then collect it. */
 const CLONE_PARENT = 0x8000;
+
+/** The progress of a prelude. A checkpoint keeps a copy. */
+export interface PreludeState
+  extends Pick<Process, "layout" | "pollsInput" | "execCount"> {
+  /** The node's clock, in ns. */
+  ns: number;
+  /** The number of system calls at which the process has stopped. */
+  calls: number;
+  /**
+   * Whether the process has looked at its stdin. Before that, only its runtime asks for
+   * random bytes, as Python does for the hashes of strings.
+   */
+  hasSeenInput: boolean;
+}
+
+/**
+ * Checkpoints, by all that a prelude depends on. A key without a value means that its
+ * prelude allows none.
+ */
+export type Checkpoints = Map<string, Checkpoint | undefined>;
 
 /** The things outside a process that belong to one run. */
 export interface Surroundings extends Pick<Command, "cwd" | "fds"> {
@@ -29,10 +49,9 @@ export interface Surroundings extends Pick<Command, "cwd" | "fds"> {
 }
 
 /** A process that never runs again, with the facts that Gyre had about it. */
-export class Checkpoint<State> {
-  readonly state: State;
+export class Checkpoint {
+  readonly state: PreludeState;
   readonly #tracee: Tracee;
-  readonly #vdsoAddress: number;
   /** The flags with which a copy opens its stdin, stdout and stderr. */
   readonly #streamModes: readonly number[];
 
@@ -40,9 +59,8 @@ export class Checkpoint<State> {
    * Copies the process of a thread. It must have no other thread, and must have opened no
    * descriptor. The thread's registers must be loaded, and it must be in no system call.
    */
-  constructor(thread: Thread, vdsoAddress: number, state: State) {
+  constructor(thread: Thread, state: PreludeState) {
     this.state = state;
-    this.#vdsoAddress = vdsoAddress;
     this.#tracee = fork(thread);
     this.#streamModes = withInjectedCalls(
       this.#tracee,
@@ -66,7 +84,7 @@ export class Checkpoint<State> {
         inject("openat", AT_FDCWD, path, mode);
       }
       inject("chdir", cString(cwd));
-      mapVdso(inject, vdsoPath, this.#vdsoAddress);
+      mapVdso(inject, vdsoPath, this.state.layout.vdso);
     });
     return copy.tid;
   }

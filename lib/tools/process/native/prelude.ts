@@ -7,32 +7,19 @@ import { basename } from "node:path";
 import { Random } from "../../../util/random.ts";
 import { READING_NS } from "../node_clock.ts";
 import { setNonBlocking } from "./calls/descriptors.ts";
+import type { PreludeState } from "./checkpoint.ts";
 import { RANDOM_BYTES } from "./exec.ts";
 import { type Executable, executableOf } from "./executable.ts";
 import { FREE_READING_NS, MAX_FREE_STOPS } from "./free_start.ts";
 import { STDIN } from "./linux.ts";
 import { isRepeatable } from "./repeatable_calls.ts";
 import type { Stepper } from "./stepper.ts";
-import { type Process, randomBytes, type Thread } from "./tasks.ts";
+import { randomBytes, type Thread } from "./tasks.ts";
 import type { Vdso } from "./vdso.ts";
 import { REGISTERS, SYSCALL } from "./x86_64.ts";
 
 /** The calls with which a runtime first looks at its stdin. */
 const STAT_CALLS: readonly number[] = [SYSCALL.fstat, SYSCALL.newfstatat];
-
-/** The progress of a prelude. A checkpoint keeps a copy. */
-export interface PreludeState
-  extends Pick<Process, "layout" | "pollsInput" | "execCount"> {
-  /** The node's clock, in ns. */
-  ns: number;
-  /** The number of system calls at which the process has stopped. */
-  calls: number;
-  /**
-   * Whether the process has looked at its stdin. Before that, only its runtime asks for
-   * random bytes, as Python does for the hashes of strings.
-   */
-  hasSeenInput: boolean;
-}
 
 /** The parts of a traced program that a {@linkcode Prelude} needs. */
 export interface PreludeContext {

@@ -5,7 +5,7 @@
 import { Checkpoint } from "./checkpoint.ts";
 import { loadedEntry } from "./executable.ts";
 import { SIGNAL } from "./linux.ts";
-import type { Prelude, PreludeState } from "./prelude.ts";
+import type { Prelude } from "./prelude.ts";
 import { readPath } from "./repeatable_calls.ts";
 import type { Stepper } from "./stepper.ts";
 import type { Thread } from "./tasks.ts";
@@ -30,7 +30,7 @@ export function recordPrelude(
   prelude: Prelude,
   stepper: Stepper,
   isOfRun: TraceSettings["isOfRun"],
-): Checkpoint<PreludeState> | undefined {
+): Checkpoint | undefined {
   stepper.stopsAtAllCalls = true;
   try {
     return new Recording(prelude, isOfRun).play();
@@ -45,7 +45,7 @@ class Recording {
   readonly #isOfRun: TraceSettings["isOfRun"];
   /** The descriptors that the process has opened. Its copies would share their state. */
   readonly #descriptors = new Set<number>();
-  #checkpoint: Checkpoint<PreludeState> | undefined;
+  #checkpoint: Checkpoint | undefined;
   /** Stops the program before the function at which its runtime ends the prelude. */
   #trap: Trap | undefined;
 
@@ -55,7 +55,7 @@ class Recording {
     this.#thread = prelude.thread;
   }
 
-  play(): Checkpoint<PreludeState> | undefined {
+  play(): Checkpoint | undefined {
     const thread = this.#thread;
     try {
       while (this.#prelude.goesOn && this.#step());
@@ -133,8 +133,7 @@ class Recording {
     thread.storeRegisters();
     if (this.#descriptors.size > 0) return;
     this.#checkpoint?.discard();
-    const { state } = this.#prelude;
-    this.#checkpoint = new Checkpoint(thread, state.layout.vdso, state);
+    this.#checkpoint = new Checkpoint(thread, this.#prelude.state);
   }
 }
 

@@ -7,7 +7,7 @@ import type { GuestHost } from "../guest.ts";
 import type { Checkpoint } from "./checkpoint.ts";
 import { libc } from "./libc.ts";
 import { closeOnError } from "./pipes.ts";
-import { Prelude, type PreludeState } from "./prelude.ts";
+import { Prelude } from "./prelude.ts";
 import { recordPrelude } from "./record_prelude.ts";
 import { seize, spawn } from "./spawn.ts";
 import type { Stepper } from "./stepper.ts";
@@ -15,12 +15,6 @@ import type { Streams } from "./streams.ts";
 import type { Thread } from "./tasks.ts";
 import type { TraceSettings } from "./trace_settings.ts";
 import type { Vdso } from "./vdso.ts";
-
-/**
- * Checkpoints, by all that a prelude depends on. A key without a value means that its
- * prelude allows none.
- */
-export type Checkpoints = Map<string, Checkpoint<PreludeState> | undefined>;
 
 /** The most checkpoints of one thread. A run of 25 nodes in two paces needs 64. */
 const MAX_CHECKPOINTS = 80;
@@ -43,7 +37,7 @@ export class Start {
   readonly #preludeNs: number;
   /** The key of the checkpoint, if this start may use or leave one. */
   readonly #key: string | undefined;
-  readonly #checkpoint: Checkpoint<PreludeState> | undefined;
+  readonly #checkpoint: Checkpoint | undefined;
 
   /** @throws {Error} The program can't be started, or tracing is refused. The parts are then closed. */
   constructor(

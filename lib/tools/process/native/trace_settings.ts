@@ -1,6 +1,6 @@
 /** The settings of the tracer. */
 import type { Pace } from "../machine.ts";
-import type { Checkpoints } from "./start.ts";
+import type { Checkpoints } from "./checkpoint.ts";
 import type { Forks } from "./forks.ts";
 import type { OutputPipes } from "./pipes.ts";
 import type { Command } from "./spawn.ts";

@@ -22,7 +22,7 @@ import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
 import { OutputPipes } from "./pipes.ts";
 import { Refused } from "./spawn.ts";
-import type { Checkpoints } from "./start.ts";
+import type { Checkpoints } from "./checkpoint.ts";
 import type { TraceSettings } from "./trace_settings.ts";
 import { TracedProgram } from "./traced_program.ts";
 import { eventOf, signalOf } from "./tracee.ts";
