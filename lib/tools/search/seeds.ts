@@ -59,6 +59,11 @@ import { WorkerError } from "./watched_worker.ts";
  * start may have bugs, too.
  */
 const EARLY_EVERY = 10;
+/**
+ * This many seeds at the start of a search take no shortcut. Most bugs show in them, and
+ * a shortcut that fails costs a second run.
+ */
+const FULL_SEEDS = 6;
 
 /** Plays the seeds of one search, and holds their totals. */
 export class Seeds {
@@ -252,7 +257,7 @@ export class Seeds {
    */
   async #playWhenServed(seed: number, isWanted: IsWanted): Promise<Played> {
     const { cut: fixedCut, demands, firstSeed } = this.#plan;
-    const isOneOfMany = seed !== firstSeed;
+    const isOneOfMany = seed >= firstSeed + FULL_SEEDS;
     const play = (cut: Cut) =>
       this.#play({ seed, cut, demands, isOneOfMany }, isWanted);
     if (fixedCut) return play(fixedCut);

@@ -31,6 +31,14 @@ import { REGISTERS } from "./x86_64.ts";
 
 export { loadGlibc } from "./glibc.ts";
 
+/**
+ * This many runs of a worker leave no checkpoints. Taking one slows a start down, and
+ * many searches end with a failure in their first seeds.
+ */
+export const PLAIN_RUNS = 2;
+
+/** The number of a search's runs that this thread has begun. */
+let searchRuns = 0;
 /** The kernel ends their processes together with this thread, which traces them. */
 const checkpoints: Checkpoints = new Map();
 
@@ -50,6 +58,7 @@ export function tracedGuests(
 ): Guests {
   // A folder is given to a search's worker, whose later runs get the same path.
   const directory = folder ?? createRunFolder();
+  const usesCheckpoints = folder !== undefined && ++searchRuns > PLAIN_RUNS;
   const outputs = new OutputPipes();
   const forks = new Forks();
   const { cwd, env: folderEnv } = nodeWorkplaceIn(directory);
@@ -58,7 +67,7 @@ export function tracedGuests(
     outputs,
     forks,
     isOfRun: (path: string) => differsBetweenRuns(path, directory),
-    checkpoints: folder === undefined ? undefined : checkpoints,
+    checkpoints: usesCheckpoints ? checkpoints : undefined,
     cwd,
     env: variablesFor({ ...process.env, ...folderEnv }, { ...pace, directory }),
     realStartMs: Date.now(),

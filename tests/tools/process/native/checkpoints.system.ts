@@ -3,6 +3,7 @@ import { assertEquals } from "@std/assert";
 import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { PLAIN_RUNS } from "../../../../lib/tools/process/native/traced_guests.ts";
 import { shuffleIndex } from "../../../../lib/tools/process/process_ids.ts";
 import { createRunFolder } from "../../../../lib/tools/process/run_folder.ts";
 import { byForm } from "../../../support/form.ts";
@@ -11,6 +12,10 @@ import { PYTHON, transcriptOf } from "../../../support/process/transcript.ts";
 /** Seeds whose first process has the same id, and so the same checkpoint. */
 const SEEDS = [...Array(100).keys()]
   .filter((seed) => shuffleIndex(0, seed) === 0).slice(0, 3);
+
+for (let run = 0; run < PLAIN_RUNS; run++) {
+  await transcriptOf(["/bin/true"], { folder: createRunFolder() });
+}
 
 const GO = `package main
 import ("bufio"; "fmt"; "math/rand"; "os"; "time")
