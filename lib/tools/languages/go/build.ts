@@ -7,9 +7,11 @@
  * target may also get line counters, or a probe: code that reports a node's
  * memory to `gyre leaks`.
  */
+import { readFileSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { EMBEDDED } from "../../../util/embedded.ts";
 import type { BuildOrder, Compiler, Source, Target } from "../runtime.ts";
+import { restoreBuild, saveBuild } from "../shared/cache.ts";
 import { isFile } from "../shared/folders.ts";
 import { adviseOnForeign, mayUse } from "../shared/ownership.ts";
 import { ProgramError, shownPath } from "../shared/program_errors.ts";
@@ -32,6 +34,9 @@ const WASM = { GOOS: "wasip1", GOARCH: "wasm" };
 const WASM_COMMAND = "GOOS=wasip1 GOARCH=wasm go build";
 /** No optimization or inlining, and the real paths of the source, whatever `GOFLAGS` says. */
 const DEBUG_FLAGS = ["-gcflags=all=-N -l", "-ldflags=", "-trimpath=false"];
+/** The template with which `go list` prints the packages that use C, except for standard ones. */
+const C_TEMPLATE =
+  "{{if and (not .Standard) (or .CgoFiles .SwigFiles .SwigCXXFiles)}}{{.ImportPath}}{{end}}";
 
 /** The settings that a build reads with `go env`. */
 const SETTINGS = [
@@ -247,7 +252,7 @@ async function compileWithOptionalCounters(
 
 /** Runs `go build` once. */
 async function compile(job: Job, attempt: Attempt): Promise<void> {
-  const { source, isProbed, settings } = job;
+  const { source, target, output, isProbed, settings } = job;
   const files = await changedFiles(job, attempt);
   const inputs: string[] = [...attempt.inputs];
   if (isProbed) {
@@ -261,11 +266,34 @@ async function compile(job: Job, attempt: Attempt): Promise<void> {
   }
   const { go, env } = chooseToolchain(job);
   const flags = buildFlags(job, attempt);
+  const args = [...flags, "-o", output, ...inputs];
+  // Go compares the build id of an existing output with the hash of its inputs,
+  // and links only if they differ. So the key only keeps builds apart that would
+  // otherwise displace each other.
+  const key = JSON.stringify(["go", source.folder, target, attempt, flags]);
+  const previous = restoreBuild(key, output);
   await withOverlay(
     new Map([...files, ...job.library]),
-    (overlay) =>
-      runTool(source, [go, "build", ...overlay, ...flags, ...inputs], env),
+    (overlay) => runTool(source, [go, "build", ...overlay, ...args], env),
   );
+  if (previous?.equals(readFileSync(output))) return;
+  if (!await mayLinkC(job, attempt)) saveBuild(key, output);
+}
+
+/**
+ * Whether a package outside the standard library uses C. Go doesn't notice a
+ * change in a C library, so such a program must be linked each time.
+ */
+async function mayLinkC(job: Job, attempt: Attempt): Promise<boolean> {
+  if (isWasmTarget(job.target)) return false;
+  const flags = ["-deps", "-f", C_TEMPLATE, ...buildFlags(job, attempt)];
+  try {
+    const command = ["go", "list", ...flags, ...attempt.inputs] as const;
+    return (await runTool(job.source, command, job.env)).trim() !== "";
+  } catch (error) {
+    if (error instanceof BuildFailure) return true;
+    throw error;
+  }
 }
 
 /** Returns the `go` command that builds a job, and its variables. */
@@ -284,7 +312,7 @@ function chooseToolchain(
 }
 
 function buildFlags(
-  { target, isProbed, output, settings }: Job,
+  { target, isProbed, settings }: Job,
   { hasExtras, hasCounters }: Attempt,
 ): string[] {
   const flags: string[] = [];
@@ -298,7 +326,7 @@ function buildFlags(
   // The probe recognizes libraries by their paths.
   if (isProbed) flags.push("-trimpath=false");
   // The state of the repository would change the program, and so its runs.
-  return [...flags, "-buildvcs=false", "-o", output];
+  return [...flags, "-buildvcs=false"];
 }
 
 /** Returns the new texts of the user's files, with line counters and code at locks. */

@@ -19,6 +19,7 @@ import {
   type Metadata,
   readArtifact,
 } from "./cargo.ts";
+import { compileUnlessFresh, EDITION } from "./single_file.ts";
 
 /**
  * The settings that keep line numbers in a release build. The probe needs them.
@@ -82,20 +83,17 @@ async function buildFile(
   { source, target, output }: BuildOrder,
   addition?: Addition,
 ): Promise<string> {
+  const file = source.file ?? "main.rs";
   const level = target === "debug" ? "-g" : "-O";
   // The observer's wrapper around `rustc` chooses its own level of optimization.
   const command: NonEmpty<string> = addition?.wrapper
     ? [addition.wrapper, "rustc"]
     : ["rustc", level];
   if (target === "debug") command.push(FRAME_POINTERS);
-  command.push("--edition=2021");
+  command.push(`--edition=${EDITION}`);
   if (addition) command.push("-Cdebuginfo=1", ...addition.flags);
-  await runTool(source, [
-    ...command,
-    "-o",
-    output,
-    `./${source.file ?? "main.rs"}`,
-  ]);
+  const crate = { source, file, hasAssertions: target === "debug" };
+  await compileUnlessFresh(crate, command, output);
   return `rustc ${level}`;
 }
 

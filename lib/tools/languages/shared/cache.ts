@@ -4,7 +4,11 @@
  * A program's path can affect its runs, so the path depends only on the
  * program's contents. Each process that uses a program puts a marker in its
  * folder: a file named after the process id.
+ *
+ * A saved build is a copy of a program that outlives its command. It spares the
+ * next command a build, but only if the toolchain finds it up to date.
  */
+import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import {
   existsSync,
@@ -21,9 +25,14 @@ import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import { orElse } from "../../../util/or_else.ts";
+import { pathsIn } from "./folders.ts";
 
 /** A compiler's intermediate files are removed after this long without a build, in ms. */
 const MAX_UNUSED_MS = 14 * 24 * 3600_000;
+/** The saved builds take at most this many bytes. The least recently used go first. */
+export const MAX_SAVED_BYTES = 256 * 2 ** 20;
+/** The number of hexadecimal digits in a hash. */
+const HASH_LENGTH = 16;
 const PROGRAM = process.platform === "win32" ? "node.exe" : "node";
 
 /**
@@ -81,6 +90,52 @@ export function workFolder(tool: string, key: string): string {
   return folder;
 }
 
+/**
+ * Saves a copy of a program, in place of any other with the same key. The copy
+ * starts with its hash, which exposes a write that is unfinished, or mixed with
+ * that of another command. A failure only costs the next command a build.
+ */
+export function saveBuild(key: string, path: string): void {
+  orElse(() => {
+    const program = readFileSync(path);
+    const hash = Buffer.from(hashOf(program));
+    writeFileSync(savedPath(key), Buffer.concat([hash, program]));
+    trimSavedBuilds();
+  }, undefined);
+}
+
+/**
+ * Writes the program that was saved with a key to `path`.
+ *
+ * @returns The program, or `undefined` if there is no intact copy.
+ */
+export function restoreBuild(key: string, path: string): Buffer | undefined {
+  const saved = orElse(() => readFileSync(savedPath(key)), undefined);
+  if (saved === undefined) return undefined;
+  const program = saved.subarray(HASH_LENGTH);
+  const hash = saved.toString("latin1", 0, HASH_LENGTH);
+  if (hash !== hashOf(program)) return undefined;
+  writeFileSync(path, program, { mode: 0o777 });
+  // Another command may have removed the copy in the meantime.
+  orElse(() => utimesSync(savedPath(key), new Date(), new Date()), undefined);
+  return program;
+}
+
+function savedPath(key: string): string {
+  return join(cacheFolder("builds"), hashOf(key));
+}
+
+function trimSavedBuilds(): void {
+  const newestFirst = pathsIn(cacheFolder("builds"))
+    .map((path) => ({ path, stats: statSync(path) }))
+    .sort((a, b) => b.stats.mtimeMs - a.stats.mtimeMs);
+  let bytes = 0;
+  for (const { path, stats } of newestFirst) {
+    bytes += stats.size;
+    if (bytes > MAX_SAVED_BYTES) rmSync(path, { force: true });
+  }
+}
+
 function cacheFolder(name: string): string {
   const caches = process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache");
   const folder = resolve(caches, "gyre", name);
@@ -109,5 +164,5 @@ function isRunning(name: string): boolean {
 }
 
 function hashOf(data: string | Uint8Array): string {
-  return createHash("sha256").update(data).digest("hex").slice(0, 16);
+  return createHash("sha256").update(data).digest("hex").slice(0, HASH_LENGTH);
 }

@@ -15,6 +15,7 @@ import {
   replaceableRoot,
 } from "../../../../lib/tools/languages/go/wasm_library.ts";
 import type { Target } from "../../../../lib/tools/languages/runtime.ts";
+import { textOf } from "../../../../lib/tools/languages/shared/folders.ts";
 import { NotOneProgram } from "../../../../lib/tools/languages/shared/program_errors.ts";
 import { BuildFailure } from "../../../../lib/tools/languages/shared/toolchain.ts";
 import { GO } from "../../../support/commands/folder.ts";
@@ -104,7 +105,8 @@ async function build(target: Target, options: Options = {}) {
     isProbed,
     countsLines,
   });
-  const { line, env } = tools.calls.at(-1)!;
+  const { line, env } = tools.calls
+    .findLast(({ line }) => line.includes("go build "))!;
   const command = line.replace(/ -overlay \S+/, "").replace(
     `-buildvcs=false -o ${output}`,
     "OUT",
@@ -136,6 +138,47 @@ posixTest(
     }
   },
 );
+
+/** Builds one source for each target in turn. Returns the program that each `go build` has found at its output. */
+async function programsFoundBy(
+  targets: readonly Target[],
+  listPackagesWithC: () => string = () => "",
+): Promise<string[]> {
+  const source = sourceIn(folderWith({ "main.go": GO }), compiler);
+  const found: string[] = [];
+  using _ = fakeTools((command) => {
+    if (command[1] === "env") return JSON.stringify({ GOMOD: "", GOWORK: "" });
+    if (command.includes("-deps")) return listPackagesWithC();
+    if (command[1] === "list") return "main.go\n";
+    const output = command[command.indexOf("-o") + 1]!;
+    found.push(textOf(output));
+    Deno.writeTextFileSync(output, `build ${found.length}`);
+  });
+  for (const target of targets) {
+    const output = join(folderWith(), "node");
+    await compiler.build({ source, target, output, isProbed: false });
+  }
+  return found;
+}
+
+posixTest(
+  "Go: each build runs, and finds the last program of its target, so that it need not link",
+  async () => {
+    assertEquals(
+      await programsFoundBy(["plain", "race", "plain", "race", "plain"]),
+      ["", "", "build 1", "build 2", "build 3"],
+    );
+  },
+);
+
+posixTest("Go: a program that may use C is linked each time", async () => {
+  const fail = (): never => {
+    throw new Error("can't list");
+  };
+  for (const list of [() => "example.com/sqlite\n", fail]) {
+    assertEquals(await programsFoundBy(["plain", "plain"], list), ["", ""]);
+  }
+});
 
 posixTest(
   "Go: a build goes without the extras that fail, and says why",

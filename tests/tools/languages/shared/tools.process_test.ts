@@ -5,6 +5,9 @@ import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { compiler } from "../../../../lib/tools/languages/go/build.ts";
 import {
   keepProgram,
+  MAX_SAVED_BYTES,
+  restoreBuild,
+  saveBuild,
   workFolder,
 } from "../../../../lib/tools/languages/shared/cache.ts";
 import {
@@ -125,6 +128,40 @@ posixTest(
     ]);
   },
 );
+
+posixTest("the cache restores a saved build, unless it is damaged", () => {
+  const folder = folderWith({ program: "code" });
+  using _ = withVariables({ XDG_CACHE_HOME: folder });
+  const copy = join(folder, "copy");
+  saveBuild("key", join(folder, "program"));
+  assertEquals(restoreBuild("other key", copy), undefined);
+  assertEquals(restoreBuild("key", copy)?.toString(), "code");
+  assertEquals(Deno.readTextFileSync(copy), "code");
+  assertEquals(Deno.statSync(copy).mode! & 0o100, 0o100);
+
+  const [saved = ""] = pathsIn(join(folder, "gyre/builds"));
+  Deno.truncateSync(saved, Deno.statSync(saved).size - 1);
+  assertEquals(restoreBuild("key", join(folder, "damaged")), undefined);
+  assert(!existsSync(join(folder, "damaged")));
+});
+
+posixTest("a full cache removes the least recently used builds", () => {
+  const folder = folderWith({ program: "code", "gyre/builds/large": "" });
+  using _ = withVariables({ XDG_CACHE_HOME: folder });
+  const [program, large] = [`${folder}/program`, `${folder}/gyre/builds/large`];
+  const isSaved = (key: string) => restoreBuild(key, program) !== undefined;
+  saveBuild("used", program);
+  saveBuild("unused", program);
+  for (const path of pathsIn(dirname(large))) touch(path, 0);
+  // Two small builds fit beside the large one.
+  const { size } = Deno.statSync(pathsIn(dirname(large))[0]!);
+  Deno.truncateSync(large, MAX_SAVED_BYTES - 2 * size);
+  touch(large, 1);
+  assert(isSaved("used"));
+  saveBuild("new", program);
+  assertEquals(["used", "unused", "new"].map(isSaved), [true, false, true]);
+  assert(existsSync(large));
+});
 
 posixTest(
   "the cache removes a work folder after 14 days without a build",
