@@ -120,6 +120,11 @@ export interface Coverage {
   /** The name of the program's runtime, if Gyre knows that. */
   runtime: string | undefined;
   /**
+   * Whether any of the node's processes has a runtime with an observer. Only the
+   * tracer sets it.
+   */
+  hasObserver?: boolean | undefined;
+  /**
    * The way in which the program ran: natively under Gyre's tracer, as
    * WebAssembly, or in real time.
    */

@@ -14,6 +14,7 @@ import {
   lacksCounters,
   listObservableRuntimes,
   needsBuild,
+  showsNoObserver,
 } from "./observable.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import type { Repeat } from "./failed_repeat.ts";
@@ -106,6 +107,9 @@ async function chooseWayToRepeat(
   const { waitsForLock } = first.symptoms;
   const lack = await lackOfObserver(bin, source);
   if (lack) throw new NoLines(lack);
+  if (!source && showsNoObserver(first.result)) {
+    throw new NoLines({ kind: "language" });
+  }
   const runtimes = listObservableRuntimes(bin, source);
   // A compiled program needs a new build to follow or to count its locks.
   const isCompiled = runtimes.every(({ compiler }) => compiler !== undefined);

@@ -4,11 +4,13 @@
  * stacks and counts lines while the run is repeated.
  */
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
+import { c } from "../languages/c.ts";
 import type { Runtime, Source } from "../languages/runtime.ts";
 import { openProgram } from "../languages/open_program.ts";
 import { runtimeOf, RUNTIMES } from "../languages/runtimes.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { firstLine, isWebAssembly } from "../process/program_file.ts";
+import type { TestResult } from "../runner/result.ts";
 
 /** The names of programs that start a node in any language. */
 const SHELL = /^((ba|da|z|k)?sh|env|busybox)$/;
@@ -31,6 +33,21 @@ export async function lackOfObserver(
   return runtimes.every(({ compiler }) => compiler?.wasmCommand)
     ? { kind: "source" }
     : { kind: "virtual-time", reason: lack.reason };
+}
+
+/**
+ * Whether a run has shown that no node has a process with an observer, as when a
+ * shell script starts Java. If a program in C reads a node's input, the run shows
+ * nothing: that program may be a shell that starts a process for each message.
+ */
+export function showsNoObserver(
+  { coverage = [] }: Pick<TestResult, "coverage">,
+): boolean {
+  return coverage.length > 0 &&
+    coverage.every((node) =>
+      node?.hasObserver === false && node.runtime !== undefined &&
+      node.runtime !== c.name
+    );
 }
 
 function worksInRealTime({ observer }: Runtime): boolean {

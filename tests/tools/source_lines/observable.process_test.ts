@@ -2,6 +2,9 @@
 import { assertEquals } from "@std/assert";
 import { join } from "node:path";
 import { go } from "../../../lib/tools/languages/go/go.ts";
+import { c } from "../../../lib/tools/languages/c.ts";
+import { jvm } from "../../../lib/tools/languages/jvm/jvm.ts";
+import type { Coverage } from "../../../lib/tools/languages/runtime.ts";
 import { RUNTIMES } from "../../../lib/tools/languages/runtimes.ts";
 import { mentionsType } from "../../../lib/tools/source_lines/dispatch.ts";
 import {
@@ -12,6 +15,7 @@ import { findLines } from "../../../lib/tools/source_lines/find_lines.ts";
 import {
   lackOfObserver,
   listObservableRuntimes,
+  showsNoObserver,
 } from "../../../lib/tools/source_lines/observable.ts";
 import type { Repeat } from "../../../lib/tools/source_lines/failed_repeat.ts";
 import {
@@ -86,6 +90,44 @@ posixTest(
     ]);
   },
 );
+
+const JAVA: Coverage = {
+  runtime: jvm.name,
+  hasObserver: false,
+  machine: "traced",
+  detectsRaces: false,
+  hasThreads: true,
+  locks: "none-found",
+};
+
+posixTest(
+  "a script that has started only Java gets no second run",
+  async () => {
+    const failed = {
+      first: {
+        symptoms: {},
+        result: { rejections: [], coverage: [JAVA, JAVA] },
+      },
+      options: { bin: join(folderWith(PROGRAMS), "wrapper") },
+    } as unknown as FailedRun;
+    const { lines } = await findLines(failed, new AbortController().signal);
+    assertEquals(lines.lack, { kind: "language" });
+  },
+);
+
+Deno.test("a run rules out an observer only if it does so for each node", () => {
+  const doubtful: (Coverage | undefined)[] = [
+    undefined,
+    { ...JAVA, hasObserver: true },
+    { ...JAVA, hasObserver: undefined },
+    { ...JAVA, runtime: undefined },
+    { ...JAVA, runtime: c.name },
+  ];
+  for (const node of doubtful) {
+    assertEquals(showsNoObserver({ coverage: [JAVA, node] }), false);
+  }
+  assertEquals(showsNoObserver({}), false);
+});
 
 Deno.test("a repeat must prove a cause only if the failed run does", () => {
   const withNotes = (...labels: string[]) =>

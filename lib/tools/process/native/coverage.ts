@@ -26,6 +26,9 @@ export function findCoverage(
   };
   return {
     runtime: runtime?.name,
+    hasObserver: processes.some(({ pid }) =>
+      executableOf(pid).runtime?.observer
+    ),
     machine: "traced",
     detectsRaces,
     hasThreads,

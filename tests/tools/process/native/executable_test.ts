@@ -202,6 +202,7 @@ Deno.test("coverage: it describes the process that reads the input, or else the 
     findCoverage(node.tasks, () => hasBreakpoints);
   assertEquals(find(), {
     runtime: undefined,
+    hasObserver: true,
     machine: "traced",
     detectsRaces: false,
     hasThreads: false,
@@ -214,6 +215,7 @@ Deno.test("coverage: it describes the process that reads the input, or else the 
   });
   assertEquals(find(), {
     runtime: "Go",
+    hasObserver: true,
     machine: "traced",
     detectsRaces: true,
     hasThreads: true,
@@ -246,4 +248,10 @@ Deno.test("usage: it adds up the memory that no file backs, the threads, and the
     readExecutables(node.tasks).map(({ length }) => length),
     node.copies,
   ], [[70_000, 0], 1]);
+});
+
+Deno.test("coverage: a node without a known runtime has no observer", () => {
+  using node = new FakeNode();
+  installProgram(node, PID, { lockSites: [] });
+  assertEquals(findCoverage(node.tasks, () => true)?.hasObserver, false);
 });
