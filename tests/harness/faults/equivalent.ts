@@ -12,6 +12,10 @@ export const EQUIVALENT: Readonly<Record<string, Record<string, string>>> = {
     "#precedes: entry.id < this.#entries[position]!.id → entry.id <= this.#entries[position]!.id":
       "No two entries have the same id.",
   },
+  "lib/testing/causes/detectors/stores/accesses.ts": {
+    "selectBackground: begun.completedAt > latestEndMs → begun.completedAt >= latestEndMs":
+      "Both operations have begun and end together, so they span the same accesses.",
+  },
   "lib/testing/sim/options.ts": {
     "copyOptions: elections !== undefined → true":
       "An option that is undefined counts as absent.",

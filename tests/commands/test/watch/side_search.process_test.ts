@@ -223,3 +223,27 @@ posixTest(
     assertEquals(slow.lastLine, "Short search: passed. Test: passed.");
   },
 );
+
+posixTest(
+  "side search: a pass with a missing reply is repeated only if hints can fail it",
+  async () => {
+    const flags = "--availability 0.1 --concurrency 2";
+    const lenient = await playRound([DROPS_ONE], [passesAtOnce], flags);
+    assertEquals(lenient.verdicts?.length, 2);
+    const strict = await playRound(
+      [DROPS_ONE, ECHO],
+      [passesAtOnce],
+      `${flags} --strict`,
+    );
+    assertEquals(strict.verdicts?.[1], "! The short search may have slowed");
+  },
+);
+
+posixTest(
+  "side search: one that passes just as the test stops it keeps its verdict",
+  async () => {
+    const passesAnyway: Search = (_, testEnd) => testEnd.then(() => PASS);
+    const { lastLine } = await playRound([WRONG], [passesAnyway]);
+    assertEquals(lastLine, "Short search: passed. Test: failed.");
+  },
+);
