@@ -46,7 +46,7 @@ const MAX_ELEMENTS = 20_000_000;
  * Replaces the result of a read whose elements were too many to keep. Its
  * identity tells it from an empty result.
  */
-const NOT_KEPT: readonly unknown[] = [];
+export const NOT_KEPT: readonly unknown[] = [];
 
 /** Whether a history has the results of all operations. */
 export function isComplete(history: readonly HistoryEntry[]): boolean {

@@ -12,6 +12,7 @@ import {
 import { findGap } from "../../../testing/maelstrom/gaps.ts";
 import type { Workload } from "../../../testing/maelstrom/workload.ts";
 import { findWorkload } from "../../../testing/maelstrom/workloads.ts";
+import { isComplete } from "../../runner/load.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { classifySplit } from "../../runner/splits.ts";
@@ -96,7 +97,10 @@ export function summarizeTest(
   });
   // A short run has too few requests for meaningful figures.
   const { limits, inflated } = isValid && !result.isShort
-    ? judgeLimits(figures, challenge, options, late)
+    ? judgeLimits(figures, challenge, options, {
+      late,
+      lacksReads: !isComplete(result.history),
+    })
     : NO_LIMITS;
 
   const stuck = findStuckNodes(result);
@@ -148,7 +152,7 @@ function findRelevantLag(
   return findLateRun(result, options, { wasFree, showsLatencies });
 }
 
-/** Grades a test by its limits. It is undecided if Gyre's lag may explain every miss. */
+/** Grades a test by its limits. It is undecided if every miss is doubtful. */
 function gradeLimits(
   limits: readonly CheckedLimit[],
 ): "passed" | "failed" | "undecided" {
@@ -189,11 +193,11 @@ function judgeLimits(
   figures: Figures,
   challenge: ChosenChallenge | undefined,
   options: TestOptions,
-  late: LateRun | undefined,
+  doubts: Doubts,
 ): Pick<Summary, "limits" | "inflated"> {
   const official = findApplicableLimits(challenge, options);
   if (!challenge || !official) return NO_LIMITS;
-  const all = checkLimits(figures, official, late);
+  const all = checkLimits(figures, official, doubts);
   const inflated = inflatesMessages(options, challenge)
     ? all.find(({ figure, met }) => figure === "messagesPerOperation" && !met)
     : undefined;
@@ -224,11 +228,18 @@ function inflatesMessages(
     recoveryMs > RECOVERY_SECONDS * 1000;
 }
 
-/** Checks each limit. If Gyre lagged, a narrow miss is marked as doubtful. */
+/** The reasons for which Gyre, rather than a node, may cause a missed limit. */
+interface Doubts {
+  late: LateRun | undefined;
+  /** Whether the test was too long to keep all reads, from which the latencies come. */
+  lacksReads: boolean;
+}
+
+/** Checks each limit. A narrow miss is doubtful if Gyre lagged, and so is a figure that Gyre couldn't measure. */
 function checkLimits(
   figures: Figures,
   limits: Limits,
-  late: LateRun | undefined,
+  { late, lacksReads }: Doubts,
 ): CheckedLimit[] {
   const values = limitedFigures(figures);
   return LIMITED_FIGURES.map((figure): CheckedLimit => {
@@ -236,6 +247,9 @@ function checkLimits(
     const limit = limits[figure];
     const met = value !== undefined && value < limit;
     const checked = { figure, value, limit, met };
+    if (value === undefined && lacksReads) {
+      return { ...checked, doubtful: true };
+    }
     if (met || !late) return checked;
     const isClear = value !== undefined &&
       isClearMiss(figure, value, limit, late);

@@ -36,7 +36,7 @@ export interface CheckedLimit {
   value: number | undefined;
   limit: number;
   met: boolean;
-  /** Set if the limit was missed, but Gyre's own delays may be the reason. */
+  /** Set if the limit was missed, but Gyre's own delays or bounds may be the reason. */
   doubtful?: true;
 }
 

@@ -14,6 +14,7 @@ import {
   type Summary,
 } from "../../../../lib/tools/diagnosis/analysis/summary.ts";
 import { paintFor } from "../../../../lib/tools/report/terminal/verdict_colour.ts";
+import { NOT_KEPT } from "../../../../lib/tools/runner/load.ts";
 import { test } from "../../../support/permissions.ts";
 import { testOn } from "../../../support/report/test_on.ts";
 import { diagnose } from "../../../../lib/tools/diagnosis/diagnose.ts";
@@ -65,6 +66,19 @@ Deno.test("one long delay of Gyre's makes a miss doubtful, and is named beside a
   const { summary, lines } = broadcast("3d", 8, 390, 200);
   assertEquals(gradeOf(summary), "valid");
   assertStringIncludes(lines.join("\n"), "timers were up to 200 ms late");
+});
+
+Deno.test("latencies that Gyre couldn't measure for lack of reads fail no test", () => {
+  const gradeWithoutRead = (messages: number) => {
+    const { result, options, summary: { challenge } } = broadcast(
+      "3d",
+      messages,
+      390,
+    );
+    result.history[1]!.result = NOT_KEPT;
+    return gradeOf(diagnose(endedRun(result, options, { challenge })));
+  };
+  assertEquals([8, 214].map(gradeWithoutRead), ["unknown", "invalid"]);
 });
 
 Deno.test("a missed limit is shown beside the last run", () => {
