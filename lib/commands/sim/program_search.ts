@@ -132,6 +132,7 @@ async function withQuickStarts(
 ): Promise<ProgramSearch> {
   const { space } = search;
   const env = await prepareStarts(space.test, (text) => workshop.warn(text));
+  if (env === undefined) return search;
   return { ...search, space: { ...space, test: { ...space.test, env } } };
 }
 

@@ -16,8 +16,11 @@ import type { Thread } from "./tasks.ts";
 import type { TraceSettings } from "./trace_settings.ts";
 import type { Vdso } from "./vdso.ts";
 
-/** The most checkpoints of one thread. A run of 25 nodes in two paces needs 64. */
-const MAX_CHECKPOINTS = 80;
+/**
+ * The most checkpoints of one thread. Each keeps about as much memory as a node. Runs of
+ * five nodes need 16, and only runs of more than 16 nodes need more than this.
+ */
+const MAX_CHECKPOINTS = 40;
 /** The clocks of two preludes are this far apart, in ns, because some programs take the time for an id. */
 const CLOCK_DISTANCE_NS = 37_003;
 
@@ -112,10 +115,7 @@ export class Start {
     const { checkpoints, isOfRun } = this.#settings;
     const key = this.#key;
     if (!checkpoints || key === undefined || checkpoints.has(key)) return;
+    if (checkpoints.size >= MAX_CHECKPOINTS) return;
     checkpoints.set(key, recordPrelude(prelude, stepper, isOfRun));
-    if (checkpoints.size <= MAX_CHECKPOINTS) return;
-    const [oldestKey, oldest] = [...checkpoints][0]!;
-    oldest?.discard();
-    checkpoints.delete(oldestKey);
   }
 }
