@@ -12,6 +12,11 @@ import type { Thread } from "./tasks.ts";
 import type { TraceSettings } from "./trace_settings.ts";
 import { CALL_LENGTH, REGISTERS, SYSCALL, TRAP } from "./x86_64.ts";
 
+/**
+ * A recording ends after this many stops. The watchdog would miss an endless loop that
+ * keeps stopping, as one does that allocates memory.
+ */
+const MAX_STOPS = 30_000;
 /** The repeatable calls that return a new descriptor. */
 const OPENING_CALLS: readonly number[] = [
   SYSCALL.open,
@@ -58,7 +63,9 @@ class Recording {
   play(): Checkpoint | undefined {
     const thread = this.#thread;
     try {
-      while (this.#prelude.goesOn && this.#step());
+      for (let stops = 0; stops < MAX_STOPS && this.#prelude.goesOn; stops++) {
+        if (!this.#step()) break;
+      }
     } catch (error) {
       this.#checkpoint?.discard();
       throw error;

@@ -1,5 +1,5 @@
 /** A program that is forked from a checkpoint does the same as one that is started anew. */
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -111,4 +111,13 @@ Deno.test("checkpoints: processes with different ids have different hashes of st
     (seed) => transcriptOf([PYTHON, "-c", "print(hash('a'))"], { seed }),
   );
   assertEquals(new Set(runs.flatMap(({ lines }) => lines)).size, 2);
+});
+
+Deno.test("checkpoints: an endless loop during the start is noticed", {
+  ignore: byForm(true, false),
+}, async () => {
+  const code = "import os\nwhile True: os.getuid()";
+  const folder = createRunFolder();
+  const { unsupported } = await transcriptOf([PYTHON, "-c", code], { folder });
+  assertStringIncludes(`${unsupported}`, "Look for a loop that never ends");
 });
