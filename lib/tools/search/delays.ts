@@ -57,13 +57,19 @@ export function mayBeDelay(
   result: TestResult,
   options: Pick<TestOptions, "recoveryMs">,
 ): boolean {
-  return showsDelay(result) && !provesMistake(result, options);
+  return showsDelay(result, options) && !provesMistake(result, options);
 }
 
 /** Whether Gyre's own timers were late, or the nodes were slow without a known reason. */
-function showsDelay(result: TestResult): boolean {
+function showsDelay(
+  result: TestResult,
+  { recoveryMs }: Pick<TestOptions, "recoveryMs">,
+): boolean {
   const { longestLagMs = 0, history, findings } = result;
-  if (longestLagMs >= LATE_TIMER_MS) return true;
+  const lateMs = failsOnlyAfterRecovery(result, recoveryMs)
+    ? SLOW_REQUEST_MS
+    : LATE_TIMER_MS;
+  if (longestLagMs >= lateMs) return true;
   // Slow requests are no sign of a busy machine if the node has had an error,
   // or if they overlap a fault.
   if (findNodeError(result)) return false;
@@ -76,6 +82,25 @@ function showsDelay(result: TestResult): boolean {
   const hasMissedSetUp = findings.some(({ kind }) => kind === "no-set-up");
   return hasMissedSetUp ||
     history.some((entry) => isSlow(entry) && !isDisrupted(entry));
+}
+
+/**
+ * Whether a short run has only wrong final reads of a counter or a set. Its nodes
+ * had few requests and ample time to agree, so a brief delay explains nothing.
+ */
+function failsOnlyAfterRecovery(
+  result: TestResult,
+  recoveryMs: number,
+): boolean {
+  const { isShort, dataKind, history } = result;
+  const converges = dataKind === "counter" || dataKind === "set";
+  if (!isShort || !converges || recoveryMs < AMPLE_RECOVERY_MS) return false;
+  const problems = listProblems(result);
+  return problems.length > 0 &&
+    problems.every(({ kind, operations: [read = -1] = [] }) =>
+      (kind === "wrong-sum" || kind === "missing-values") &&
+      history[read]?.final
+    );
 }
 
 function isSlow(

@@ -1,7 +1,10 @@
 /** The results that a busy machine could explain. */
 import { assertEquals } from "@std/assert";
 import { mayBeDelay } from "../../../lib/tools/search/delays.ts";
-import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
+import type {
+  Finding,
+  HistoryEntry,
+} from "../../../lib/testing/checkers/history.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import {
   faultOf,
@@ -148,4 +151,52 @@ Deno.test("no delay excuses a result that is wrong at any speed", () => {
   const excuses = (check: string) =>
     isExcused({ longestLagMs: 100, findings: [{ ...WRONG, check }] });
   assertEquals([...certain, "lost"].filter(excuses), ["lost"]);
+});
+
+const WRONG_SUM: Finding = {
+  check: "counter",
+  outcome: "fail",
+  kind: "wrong-sum",
+  text: "a wrong sum",
+  operations: [0],
+};
+
+Deno.test("a brief delay can't explain a short run's wrong final read after ample recovery", () => {
+  const judgeSum = (
+    changes: Partial<TestResult>,
+    recoveryMs = 10_000,
+    final = true,
+  ) =>
+    mayBeDelay(
+      resultOf({
+        outcome: "invalid",
+        dataKind: "counter",
+        isShort: true,
+        longestLagMs: 500,
+        history: historyOf({ f: "read", result: 1, final }),
+        findings: [WRONG_SUM],
+        ...changes,
+      }),
+      { recoveryMs },
+    );
+  assertEquals(judgeSum({}), false);
+  assertEquals(judgeSum({ longestLagMs: 1000 }), true);
+  assertEquals(judgeSum({ isShort: false }), true);
+  assertEquals(judgeSum({ dataKind: "callbacks" }), true);
+  assertEquals(
+    judgeSum({ findings: [{ ...WRONG_SUM, kind: "stale-read" }] }),
+    true,
+  );
+  assertEquals(judgeSum({}, 1000), true);
+  assertEquals(judgeSum({}, 10_000, false), true);
+});
+
+Deno.test("a brief delay can't explain a value that a short run's final read lacks", async () => {
+  const { result } = await testProgram("3b", sendsOnce(60_000));
+  const judgeSet = (isShort: boolean) =>
+    mayBeDelay(
+      { ...result, isShort, longestLagMs: 500, messages: [], messageCount: 1 },
+      { recoveryMs: 10_000 },
+    );
+  assertEquals([true, false].map(judgeSet), [false, true]);
 });
