@@ -339,15 +339,15 @@ const FLAGS = {
 
 export type TestValues = FlagValues<typeof FLAGS>;
 
+const NEUTRAL_FLAGS: readonly string[] = flagsWithTrait(FLAGS, "neutral");
+
 /**
  * The flags that `gyre.json` and the settings of an exercise may have. They say what is
  * tested. The "neutral" flags, such as `--seed` and `--virtual-time`, concern only one
  * run or one machine. The exception is `--strict`, which decides what passes.
  */
 export const SAVED_FLAGS: readonly string[] = Object.keys(FLAGS)
-  .filter((name) =>
-    name === "strict" || !flagsWithTrait(FLAGS, "neutral").includes(name)
-  )
+  .filter((name) => name === "strict" || !NEUTRAL_FLAGS.includes(name))
   // The challenge or the file decides the workload, and the other two may name files.
   .filter((name) => !["workload", "node", "nodes-file"].includes(name));
 
