@@ -7,6 +7,13 @@ import {
   type Script,
   transcriptOf,
 } from "../../../support/process/transcript.ts";
+import {
+  firstProcessId,
+  shuffleIndex,
+} from "../../../../lib/tools/process/process_ids.ts";
+
+/** The id of the first process of seed 1. */
+const ID = firstProcessId(shuffleIndex(0, 1));
 
 const IMPORTS =
   "import ctypes, os, select, signal, struct, sys, threading, time\nlibc = ctypes.CDLL(None)\n";
@@ -186,13 +193,6 @@ show(lambda: signal.sigtimedwait([signal.SIGUSR1], 0.01))`);
   const { lines } = await transcriptOf([file!, ...args]);
   assertEquals(lines, real.trimEnd().split("\n"));
 });
-import {
-  firstProcessId,
-  shuffleIndex,
-} from "../../../../lib/tools/process/process_ids.ts";
-
-/** The id of the first process of seed 1. */
-const ID = firstProcessId(shuffleIndex(0, 1));
 
 Deno.test("native: the seed decides random bytes", async () => {
   const command = python(`
