@@ -26,7 +26,7 @@ HEAP_TYPE = 1 << 9
 # Python has special instructions for these calls, which never switch threads.
 NEVER_SWITCH = {id(call) for call in (len, isinstance, type, list.append)}
 
-# The user's code, and the lines of its offsets, by id. Hashing code would take much longer.
+# The user's code and the lines of its offsets, by id, because hashing code is slow.
 watched: dict[int, tuple[CodeType, dict[int, int | None]]] = {}
 
 
