@@ -5,7 +5,15 @@ import {
   isRepeatable,
   readPath,
 } from "../../../../lib/tools/process/native/repeatable_calls.ts";
-import type { CallName } from "../../../../lib/tools/process/native/x86_64.ts";
+import {
+  Prelude,
+  type PreludeContext,
+} from "../../../../lib/tools/process/native/prelude.ts";
+import {
+  type CallName,
+  STAT,
+} from "../../../../lib/tools/process/native/x86_64.ts";
+import { FILE_TYPE } from "../../../../lib/tools/process/native/linux.ts";
 import { shuffleIndex } from "../../../../lib/tools/process/process_ids.ts";
 import { differsBetweenRuns } from "../../../../lib/tools/process/run_folder.ts";
 import {
@@ -119,4 +127,44 @@ Deno.test("prelude: the processes of a run get different numbers, which the seed
   assert(runs.every((numbers) => new Set(numbers).size === 25));
   assertEquals(new Set(runs.flat()).size, 32);
   assertEquals(new Set(runs.map(([first]) => first)).size, 8);
+});
+
+Deno.test("prelude: a copy of a checkpoint takes over its state, but gets its own random bytes", () => {
+  using node = new FakeNode();
+  const vdso = { setReadingNs() {} };
+  const prelude = new Prelude(
+    { thread: node.main, vdso } as unknown as PreludeContext,
+  );
+  const state = {
+    layout: { vdso: A, random: B },
+    pollsInput: false,
+    execCount: 2,
+    ns: START_NS + 7,
+    calls: 9,
+    hasSeenInput: true,
+  };
+  prelude.continueFrom(state);
+  assertEquals(prelude.state, state);
+  assertEquals(
+    node.memory.subarray(B, B + 16),
+    firstRandomBytes(32).subarray(16),
+  );
+});
+
+Deno.test("prelude: the standard streams have the same inodes in each run, and other files keep theirs", () => {
+  using node = new FakeNode();
+  Object.assign(node.node, { streamInodes: [70, 80, 90] });
+  const inodeSeen = (inode: number, type: number = FILE_TYPE.PIPE) => {
+    node.memory.writeBigInt64LE(BigInt(inode), A + STAT.inode);
+    node.memory.writeUInt16LE(type, A + STAT.mode);
+    node.after("fstat", 0, A)(0);
+    return Number(node.memory.readBigInt64LE(A + STAT.inode));
+  };
+  assertEquals([70, 80, 90, 99].map((inode) => inodeSeen(inode)), [
+    1,
+    2,
+    3,
+    99,
+  ]);
+  assertEquals(inodeSeen(70, FILE_TYPE.REGULAR), 70);
 });

@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import { GoMonitor } from "../../../../../lib/tools/process/native/go_monitor.ts";
 import type { After } from "../../../../../lib/tools/process/native/outcome.ts";
 import {
   A,
@@ -152,3 +153,12 @@ for (
     ]]);
   });
 }
+
+Deno.test("polling: Go waits for the rest of a rounded ms at once, unless only that rest is left", () => {
+  using node = new FakeNode();
+  node.main.process.goMonitor = new GoMonitor(1);
+  node.give(5);
+  const waitMs = (ms: number) =>
+    (node.wait("epoll_pwait", 5, A, 1, ms).untilNs - START_NS) / 1e6;
+  assertEquals([199, 2, 1, -1].map(waitMs), [200, 3, 1, Infinity]);
+});
