@@ -3,10 +3,11 @@
  * needs. Its clients talk to a correct cluster in this process, in virtual time.
  *
  * Usage: deno run -A bench/gyre_test_checks.ts [WORKLOAD …] [--operations N]
- *   [--lost PART], such as 0.01 for one reply in a hundred
+ *   [--lost PART], such as 0.01 for one reply in a hundred during the load
  *   [--split], for nodes that share nothing: the result is invalid
  */
 import process from "node:process";
+import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import type { Message } from "../lib/core/rpc/message.ts";
 import type { Finding } from "../lib/testing/checkers/history.ts";
@@ -139,7 +140,8 @@ function cpuSeconds(): number {
 /**
  * Tests the cluster.
  *
- * @param lost The part of the replies that get lost.
+ * @param lost The part of the replies that get lost during the load. Final requests
+ * always get their replies, because a node that ignores one counts as stuck.
  * @param isSplit Whether each node has a state of its own.
  */
 async function run(
@@ -173,6 +175,7 @@ async function run(
     network.connect(() => {}); // those of the set-up
   }
   const random = new Random(SEED, "replies");
+  let isLosing = true;
   for (const [i, id] of options.nodeIds.entries()) {
     network.nodes.set(id, (line) => {
       const request: Message = JSON.parse(line);
@@ -180,7 +183,7 @@ async function run(
       time.schedule(time.nowUs() + random.int(REPLY_US), () => {
         const fields = clusters[i]!.handle(request, workloadName);
         const body = { type: `${type}_ok`, ...fields, in_reply_to };
-        if (random.chance(lost)) return;
+        if (isLosing && random.chance(lost)) return;
         const reply = { src: id, dest: request.src, body };
         time.schedule(
           time.nowUs() + random.int(REPLY_US),
@@ -210,9 +213,14 @@ async function run(
   await stopped;
   const loadMs = time.nowUs() / 1000;
   for (const cluster of clusters) cluster.maxRead = Infinity;
-  const finished = load.finish();
-  await time.runUntil(() => load.busy === 0);
-  await finished;
+  isLosing = false;
+  // Clients pause between final polls, so idle clients don't mean the end.
+  let hasFinished = false;
+  load.finish().then(() => hasFinished = true);
+  while (!hasFinished) {
+    await time.runUntil(() => hasFinished);
+    await delay(0); // lets the clients schedule their next requests
+  }
   const { history } = load;
   const steps: Record<string, () => void> = {};
   let findings: Finding[] = [];
