@@ -172,8 +172,9 @@ function* findUnrequestedKeys(
   for (const entry of successful) {
     if (!isPoll(entry) && !isListing(entry)) continue;
     const requested = isPoll(entry) ? Object.keys(entry.value) : entry.value;
+    const requestedKeys = new Set(requested);
     const extraKey = Object.keys(entry.result).find((key) =>
-      !requested.includes(key)
+      !requestedKeys.has(key)
     );
     if (extraKey === undefined) continue;
     const type = requestTypeOf(entry);
