@@ -114,8 +114,7 @@ function besideSearch<T extends Flags, Options>(
 
 /**
  * Shortens a test's verdict, so that the finding of the search stays on the screen.
- * Only a failure of another kind is printed in full. One of the same kind is left to
- * the watch's last line.
+ * Only a failure of another kind is printed in full. Any other verdict gets one line.
  */
 function abridgeBelow(
   finding: CommandResult,
@@ -125,7 +124,7 @@ function abridgeBelow(
   const hasFailed = ending.grade !== "valid" && ending.grade !== "unknown";
   const isOtherKind = ending.failureKind !== finding.ending.failureKind;
   if (hasFailed && isOtherKind) return undefined;
-  const lines = hasFailed ? [] : verdictOf(result).lines.slice(0, 1);
+  const lines = verdictOf(result).lines.slice(0, 1);
   return { kind: "plain", ending, summary, lines };
 }
 

@@ -14,12 +14,15 @@ import type { Paint } from "../../../tools/report/terminal/verdict_colour.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { isFinding, type StepResult } from "../../shared/round/round.ts";
 
+/** Only a search is recorded as stopped. If its test passes after all, it runs again. */
+const STOPPED = "stopped because the test didn't pass";
+
 /** The words for the results other than a pass, from the worst to the best, with the grades that colour them. */
 const NO_PASS_WORDS = {
   "failed": "invalid",
   "found a mistake": "invalid",
   "not run": "unknown",
-  "stopped": "unknown",
+  [STOPPED]: "unknown",
   "without a verdict": "unknown",
 } as const satisfies Record<string, Grade>;
 
@@ -83,7 +86,7 @@ function describeNoPass(
 ): keyof typeof NO_PASS_WORDS | undefined {
   if (ending === undefined) return "not run";
   if (ending.grade === "valid") return undefined;
-  if (ending.grade === "interrupted") return "stopped";
+  if (ending.grade === "interrupted") return STOPPED;
   if (!isFinding(ending)) return "without a verdict";
   return ending.grade === "unknown" ? "found a mistake" : "failed";
 }

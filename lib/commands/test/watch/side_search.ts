@@ -2,10 +2,12 @@
  * Lets a short search in real time share the machine and the screen with a test.
  * The first of them to fail gets the screen, and the search's load must not fail the test.
  */
+import { provenCause } from "../../../tools/diagnosis/case.ts";
 import type { CommandResult } from "../../../tools/report/terminal/command_result.ts";
 import type { TestOptions } from "../../../tools/runner/options.ts";
 import type { TestResult } from "../../../tools/runner/result.ts";
 import { mayBeDelay } from "../../../tools/search/delays.ts";
+import { failureKind } from "../../../tools/search/judge.ts";
 import { problemText } from "../../../tools/search/short_run.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { RunContext, SideSearch } from "../../challenges/command.ts";
@@ -85,7 +87,7 @@ export async function awaitSideSearch(
   await search.ended;
   const mayFail = hasFailed || strict === true;
   const mustRepeat = mayFail && mayBeDelay(result, options) &&
-    !ignoresRequests(result);
+    !ignoresRequests(result) && !confirms(search.finding, result);
   if (mustRepeat) {
     const problem = hasFailed
       ? ` The problem was: ${problemText(result)}.`
@@ -95,6 +97,16 @@ export async function awaitSideSearch(
     );
   }
   return mustRepeat;
+}
+
+/** Whether the search, which has its own guards against delays, has found the test's kind of failure. */
+function confirms(
+  finding: CommandResult | undefined,
+  result: TestResult,
+): boolean {
+  const foundKind = finding?.ending.failureKind;
+  if (foundKind === undefined || result.outcome === "valid") return false;
+  return foundKind === (provenCause(result) ?? failureKind(result));
 }
 
 /** Whether the nodes have never answered some type of request. Nodes that are only slow answer late. */

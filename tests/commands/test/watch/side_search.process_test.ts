@@ -140,7 +140,10 @@ posixTest(
 posixTest("side search: a test that fails stops it", async () => {
   const { verdicts, lastLine } = await playRound([WRONG], [endsWhenStopped]);
   assertEquals(verdicts, ["Challenge: failed"]);
-  assertEquals(lastLine, "Short search: stopped. Test: failed.");
+  assertEquals(
+    lastLine,
+    "Short search: stopped because the test didn't pass. Test: failed.",
+  );
 });
 
 posixTest(
@@ -163,6 +166,23 @@ posixTest(
     assertEquals(again.countStored(), 1);
     const notAgain = await playRound([DROPS_ONE, ECHO], [passesAtOnce]);
     assertEquals(notAgain.lastLine, "Short search: passed. Test: passed.");
+  },
+);
+
+posixTest(
+  "side search: its load isn't blamed for a kind of failure that it has found itself",
+  async () => {
+    const finds = (failureKind: string): Search => () =>
+      Promise.resolve({
+        ...FINDING,
+        ending: { ...FINDING.ending, failureKind },
+      });
+    const same = await playRound([DROPS_ONE], [
+      finds("availability/unavailable"),
+    ]);
+    assertEquals(same.verdicts, ["Short search", "Challenge: failed"]);
+    const other = await playRound([DROPS_ONE, ECHO], [finds("crash")]);
+    assertEquals(other.lastLine, "Short search: failed. Test: passed.");
   },
 );
 
@@ -196,7 +216,10 @@ posixTest(
 
 posixTest("side search: an error of the test stops it", async () => {
   const { lastLine } = await playRound([new Error("a bug")], [endsWhenStopped]);
-  assertEquals(lastLine, "Short search: stopped. Test: without a verdict.");
+  assertEquals(
+    lastLine,
+    "Short search: stopped because the test didn't pass. Test: without a verdict.",
+  );
 });
 
 posixTest(

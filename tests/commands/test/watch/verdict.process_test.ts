@@ -113,7 +113,7 @@ test("watch: only a failure of another kind pushes the search's finding off the 
       {},
       FAILED,
     );
-  assertEquals(await below("invalid", "lost"), []);
+  assertEquals(await below("invalid", "lost"), ["verdict"]);
   assertEquals(await below("valid", "other"), ["verdict"]);
   assertEquals(await below("unknown", "other"), ["verdict"]);
   assertEquals(await below("invalid", "other"), FAILED.lines);
