@@ -25,13 +25,24 @@ export interface Propagation {
   lost: number;
 }
 
+/** The reads that decide an element's latency. Only their times are used. */
+export interface Sightings {
+  /** The earliest-ending read that contained the element. */
+  firstRead?: HistoryEntry;
+  /** The latest-starting read that lacked the element. */
+  lastMiss?: HistoryEntry;
+}
+
 /**
  * Measures how long elements took to appear in all reads, and how many never did.
  *
  * @param history Operations `add`, each with a unique value, and `read`.
+ * @param unkept For each `add`, the sightings in further reads, which `history` omits.
+ *   The last read must be in `history`.
  */
 export function measurePropagation(
   history: readonly HistoryEntry[],
+  unkept?: ReadonlyMap<HistoryEntry, Sightings>,
 ): Propagation {
   const adds = new Map(
     history.filter(({ f }) => f === "add")
@@ -55,13 +66,17 @@ export function measurePropagation(
     const witnesses = add.status === "ok" ? [add] : [];
     const firstRead = readIndex.findFirstRead(element, add);
     if (firstRead) witnesses.push(firstRead);
+    const further = unkept?.get(add);
+    if (further?.firstRead) witnesses.push(further.firstRead);
 
     if (readIndex.contains(lastRead, element)) {
       // There is at least one witness, because a read contains the element.
       const knownAt = Math.min(...witnesses.map((entry) => entry.completedAt));
-      const absentAt = lastAbsences.get(element);
-      const wasMissedOnceKnown = absentAt !== undefined && absentAt > knownAt;
-      const latencyMs = wasMissedOnceKnown ? absentAt - knownAt : 0;
+      const absentAt = Math.max(
+        lastAbsences.get(element) ?? -Infinity,
+        further?.lastMiss?.invokedAt ?? -Infinity,
+      );
+      const latencyMs = Math.max(0, absentAt - knownAt);
       propagation.latenciesMs.push(roundToMicroseconds(latencyMs));
     } else if (witnesses.some((entry) => precedes(entry, lastRead))) {
       propagation.lost++;

@@ -11,6 +11,7 @@ import {
 } from "../../testing/checkers/history.ts";
 import { PATIENT_CLIENT_MS } from "../../testing/elections/plan.ts";
 import type { OnEnded } from "../../testing/elections/probe.ts";
+import { hasListResult } from "../../testing/checkers/read_differ.ts";
 import { clientOf } from "../../testing/causes/messages/message.ts";
 import type { Workload } from "../../testing/maelstrom/workload.ts";
 import { Client, type ClientWorld } from "../../testing/sim/cluster/client.ts";
@@ -22,6 +23,7 @@ import { LATE_US } from "./lag.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import type { ScriptedRequest } from "./script.ts";
+import { UnkeptReads } from "./unkept_reads.ts";
 
 /** The time limit for the final requests, in ms, as in Maelstrom's `kafka`. */
 const FINAL_LIMIT_MS = 10_000;
@@ -112,6 +114,8 @@ export class Load {
   readonly history: HistoryEntry[] = [];
   /** The script's request behind each operation, by the operation's index. */
   readonly origins: Map<number, ScriptedRequest> = new Map();
+  /** The summary of the reads whose results `history` lacks. */
+  readonly unkeptReads: UnkeptReads = new UnkeptReads();
   readonly #context: LoadContext;
   readonly #options: TestOptions;
   readonly #timeoutMs: number;
@@ -507,13 +511,14 @@ export class Load {
     if (worker) worker.fatalEntry = entry;
   }
 
-  /** Counts the elements of a set's read, and drops those beyond `MAX_ELEMENTS`. */
+  /** Counts the elements of a set's read, and only summarizes those beyond `MAX_ELEMENTS`. */
   #limitKeptElements(entry: HistoryEntry): void {
     // The checks of other data may need every result.
     if (this.#context.workload.dataKind !== "set") return;
-    if (!Array.isArray(entry.result) || entry.final) return;
+    if (!hasListResult(entry) || entry.final) return;
     this.#elementCount += entry.result.length;
     if (this.#elementCount > MAX_ELEMENTS) {
+      this.unkeptReads.add(entry, this.history);
       entry.result = NOT_KEPT;
     }
   }

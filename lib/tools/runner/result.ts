@@ -1,6 +1,7 @@
 /** The result of a test. */
 import type { DataKind } from "../../testing/checkers/data_kind.ts";
 import type { Finding, HistoryEntry } from "../../testing/checkers/history.ts";
+import type { Sightings } from "../../testing/checkers/propagation.ts";
 import type { Message } from "../../core/rpc/message.ts";
 import type { NodeFiles } from "../process/node_files.ts";
 import type { Coverage } from "../languages/runtime.ts";
@@ -88,6 +89,8 @@ interface Conditions {
 interface Traffic {
   /** All operations. */
   history: readonly HistoryEntry[];
+  /** For each addition to a set, its sightings in the reads whose results `history` lacks. */
+  unkeptSightings?: ReadonlyMap<HistoryEntry, Sightings>;
   /** The kind of the workload's data, which selects the explanations. */
   dataKind?: DataKind | undefined;
   /**

@@ -644,6 +644,7 @@ export class TestRun {
       slowedLoop,
       endlessLoop,
       ...activity,
+      unkeptSightings: this.#load.unkeptReads.sightings,
       dataKind: this.#workload.dataKind ?? findCheckedKind(findings, history),
       setUp: messages.setUp,
       startUs: this.#startUs,

@@ -68,8 +68,17 @@ export function computeFigures(
     latenciesMs: percentiles(withStatus("ok").map(latencyOf)),
     stableLatenciesMs: undefined,
   };
-  if (!hasStableLatencies || !isComplete(history)) return figures;
-  return { ...figures, ...computeSetFigures(history) };
+  if (!hasStableLatencies || lacksLastRead(history)) return figures;
+  const kept = history.filter((entry) => isComplete([entry]));
+  return { ...figures, ...computeSetFigures(kept, result.unkeptSightings) };
+}
+
+/** Whether a test was too long to keep its last read, which tells the stable values from the lost ones. */
+export function lacksLastRead(history: readonly HistoryEntry[]): boolean {
+  return !isComplete(history) &&
+    !history.some(({ f, final, status }) =>
+      final && f === "read" && status === "ok"
+    );
 }
 
 /** Returns an operation's latency in ms, rounded to whole µs. */
@@ -80,8 +89,9 @@ function latencyOf({ invokedAt, completedAt }: HistoryEntry): number {
 /** Computes the figures that describe how the values of a set spread. */
 export function computeSetFigures(
   history: readonly HistoryEntry[],
+  unkept?: TestResult["unkeptSightings"],
 ): Pick<Figures, "stableLatenciesMs" | "values"> {
-  const { latenciesMs, lost } = measurePropagation(history);
+  const { latenciesMs, lost } = measurePropagation(history, unkept);
   const wholeMs = latenciesMs.map(Math.floor);
   const stale = wholeMs.filter((ms) => ms > 0).length;
   return {

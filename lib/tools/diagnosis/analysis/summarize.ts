@@ -12,12 +12,11 @@ import {
 import { findGap } from "../../../testing/maelstrom/gaps.ts";
 import type { Workload } from "../../../testing/maelstrom/workload.ts";
 import { findWorkload } from "../../../testing/maelstrom/workloads.ts";
-import { isComplete } from "../../runner/load.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { classifySplit } from "../../runner/splits.ts";
 import { countErrorReplies } from "./error_replies.ts";
-import { computeFigures, type Figures } from "./figures.ts";
+import { computeFigures, type Figures, lacksLastRead } from "./figures.ts";
 import { findLateRun, isClearMiss, type LateRun } from "./lag.ts";
 import { countReplies, onlyMissing } from "./missing_replies.ts";
 import { measurePace, onlyIfSlow } from "./slow_replies.ts";
@@ -99,7 +98,7 @@ export function summarizeTest(
   const { limits, inflated } = isValid && !result.isShort
     ? judgeLimits(figures, challenge, options, {
       late,
-      lacksReads: !isComplete(result.history),
+      lacksReads: lacksLastRead(result.history),
     })
     : NO_LIMITS;
 
@@ -231,7 +230,7 @@ function inflatesMessages(
 /** The reasons for which Gyre, rather than a node, may cause a missed limit. */
 interface Doubts {
   late: LateRun | undefined;
-  /** Whether the test was too long to keep all reads, from which the latencies come. */
+  /** Whether the test was too long to keep its last read, which the latencies need. */
   lacksReads: boolean;
 }
 

@@ -76,9 +76,25 @@ Deno.test("latencies that Gyre couldn't measure for lack of reads fail no test",
       390,
     );
     result.history[1]!.result = NOT_KEPT;
+    result.history = result.history.filter(({ final }) => !final);
     return gradeOf(diagnose(endedRun(result, options, { challenge })));
   };
   assertEquals([8, 214].map(gradeWithoutRead), ["unknown", "invalid"]);
+});
+
+Deno.test("the latencies of a long test include the reads that Gyre hasn't kept", () => {
+  const gradeWithSummary = (latencyMs: number) => {
+    const { result, options, summary: { challenge } } = broadcast(
+      "3d",
+      8,
+      latencyMs,
+    );
+    const [add, read] = result.history;
+    read!.result = NOT_KEPT;
+    result.unkeptSightings = new Map([[add!, { lastMiss: read! }]]);
+    return gradeOf(diagnose(endedRun(result, options, { challenge })));
+  };
+  assertEquals([399, 400].map(gradeWithSummary), ["valid", "invalid"]);
 });
 
 Deno.test("a missed limit is shown beside the last run", () => {
