@@ -2,12 +2,11 @@
  * Lets a short search in real time share the machine and the screen with a test.
  * The first of them to fail gets the screen, and the search's load must not fail the test.
  */
-import { provenCause } from "../../../tools/diagnosis/case.ts";
+import { listProblems } from "../../../tools/diagnosis/analysis/problems.ts";
 import type { CommandResult } from "../../../tools/report/terminal/command_result.ts";
 import type { TestOptions } from "../../../tools/runner/options.ts";
 import type { TestResult } from "../../../tools/runner/result.ts";
 import { mayBeDelay } from "../../../tools/search/delays.ts";
-import { failureKind } from "../../../tools/search/judge.ts";
 import { problemText } from "../../../tools/search/short_run.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { RunContext, SideSearch } from "../../challenges/command.ts";
@@ -104,9 +103,11 @@ function confirms(
   finding: CommandResult | undefined,
   result: TestResult,
 ): boolean {
-  const foundKind = finding?.ending.failureKind;
-  if (foundKind === undefined || result.outcome === "valid") return false;
-  return foundKind === (provenCause(result) ?? failureKind(result));
+  const [problem] = listProblems(result);
+  if (finding?.kind !== "run" || problem?.outcome !== "fail") return false;
+  return finding.json.findings.some(({ outcome, check, kind }) =>
+    outcome === "fail" && check === problem.check && kind === problem.kind
+  );
 }
 
 /** Whether the nodes have never answered some type of request. Nodes that are only slow answer late. */

@@ -12,6 +12,7 @@ import { prepareTest } from "../../../../lib/commands/test/prepare.ts";
 import { lastLine } from "../../../../lib/commands/test/watch/last_line.ts";
 import { searchBriefly } from "../../../../lib/commands/test/watch/search.ts";
 import { TEST } from "../../../../lib/commands/test_options/flags.ts";
+import type { FindingKind } from "../../../../lib/testing/checkers/facts.ts";
 import { onRunFolder } from "../../../../lib/tools/process/run_folder.ts";
 import {
   type CommandResult,
@@ -21,6 +22,7 @@ import {
 import { UsageError } from "../../../../lib/util/command_line.ts";
 import { onAbort } from "../../../../lib/util/on_abort.ts";
 import { posixTest } from "../../../support/languages/fakes.ts";
+import { failure } from "../../../support/report/story_parts.ts";
 import {
   fakeMachine,
   type FakeProgram,
@@ -172,16 +174,14 @@ posixTest(
 posixTest(
   "side search: its load isn't blamed for a kind of failure that it has found itself",
   async () => {
-    const finds = (failureKind: string): Search => () =>
-      Promise.resolve({
-        ...FINDING,
-        ending: { ...FINDING.ending, failureKind },
-      });
-    const same = await playRound([DROPS_ONE], [
-      finds("availability/unavailable"),
-    ]);
+    const finds = (kind: FindingKind): Search => () => {
+      const findings = [{ check: "availability", outcome: "fail", kind }];
+      const json = { ...failure({}), findings };
+      return Promise.resolve({ ...FINDING, kind: "run", json } as never);
+    };
+    const same = await playRound([DROPS_ONE], [finds("unavailable")]);
     assertEquals(same.verdicts, ["Short search", "Challenge: failed"]);
-    const other = await playRound([DROPS_ONE, ECHO], [finds("crash")]);
+    const other = await playRound([DROPS_ONE, ECHO], [finds("wrong-sum")]);
     assertEquals(other.lastLine, "Short search: failed. Test: passed.");
   },
 );
