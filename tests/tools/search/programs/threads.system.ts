@@ -64,8 +64,9 @@ Deno.test("threads: a data race under a read lock, or under a copied mutex, gets
   ] as const;
   for (const [text, fix] of cases) {
     using project = new Project({ "main.go": text });
+    // In seed 2, the race also loses an addition, and the verdict is about that.
     const { stdout } = await project.gyre(
-      "sim 4 --node-count 1 --bin main.go --seeds 3",
+      "sim 4 --node-count 1 --bin main.go --seed 3 --seeds 3",
     );
     match(stdout, fix);
     match(stdout, /\| +c.mu.R?Lock\(\) {2}← Still held at line/);
