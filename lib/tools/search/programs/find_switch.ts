@@ -117,8 +117,17 @@ async function findPlace(
   // The lines at which the failing run has paused are the most likely.
   const chosen = places.filter(({ isChosen }) => isChosen);
   const others = places.filter(({ isChosen }) => !isChosen);
-  return await findSufficientPlace(experiments, chosen) ??
-    await findSufficientPlace(experiments, others);
+  const likely = await findFailingTiming(experiments, chosen);
+  const found = likely ?? await findFailingTiming(experiments, others);
+  if (!found) return undefined;
+  const { timing, sufficient } = found;
+  if (likely) {
+    sufficient.push(...await keepSufficient(experiments, others, timing));
+  }
+  // Earlier waits can cause the failure too: one at a logger's lock between a
+  // read and its use, or one with a lock held, behind which the racing threads
+  // line up. Choose the place that is reached last, which is the race itself.
+  return await findLastReached(experiments, sufficient, timing);
 }
 
 /**
@@ -150,24 +159,30 @@ function cannotSwitch(coverage: Coverage | undefined): boolean {
     (!coverage.hasThreads || coverage.locks === "none-found");
 }
 
-/** Returns a place at which holding threads up has made the run fail. */
-async function findSufficientPlace(
+/** Returns the first timing that a hold makes fail, and the places of such holds. */
+async function findFailingTiming(
   experiments: Experiments,
   places: readonly LockPlace[],
-): Promise<LockPlace | undefined> {
+): Promise<{ timing: number; sufficient: NonEmpty<LockPlace> } | undefined> {
   if (places.length === 0) return undefined;
   const rounds = Math.max(MIN_ROUNDS, Math.floor(MIN_TRIALS / places.length));
   for (const timing of range(rounds)) {
-    const outcomes = await experiments.playAll(
-      places.map((place) => holdAt(place, timing)),
-    );
-    const sufficient = places.filter((_, i) => outcomes[i]?.fails);
-    if (!isNonEmpty(sufficient)) continue;
-    // A wait at any lock between a read and its use causes the failure, even at
-    // a logger's lock. Choose the place that is reached last, which is the use.
-    return await findLastReached(experiments, sufficient, timing);
+    const sufficient = await keepSufficient(experiments, places, timing);
+    if (isNonEmpty(sufficient)) return { timing, sufficient };
   }
   return undefined;
+}
+
+/** Returns the places at which a hold makes a run with this timing fail. */
+async function keepSufficient(
+  experiments: Experiments,
+  places: readonly LockPlace[],
+  timing: number,
+): Promise<LockPlace[]> {
+  const outcomes = await experiments.playAll(
+    places.map((place) => holdAt(place, timing)),
+  );
+  return places.filter((_, i) => outcomes[i]?.fails);
 }
 
 /** Returns the place that a run with this timing reaches last. */
