@@ -59,6 +59,7 @@ export function renamed<T>(data: T, names: readonly string[]): T {
       return value.replace(/\bn(\d+)\b/g, (_, i) => names[i]!);
     }
     if (Array.isArray(value)) return value.map(copy);
+    if (value instanceof Map) return new Map(copy([...value]) as []);
     return value instanceof Object
       ? Object.fromEntries(Object.entries(value).map((pair) => pair.map(copy)))
       : value;
