@@ -97,16 +97,14 @@ Deno.test("a switch has the line and the node at which holding a thread up makes
   );
 });
 
-Deno.test("the last of several sufficient locks is named, unless the failing run has paused at another", async () => {
+Deno.test("the last of several sufficient locks is named, wherever the failing run has paused", async () => {
   const lineOf = async (places: LockPlace[]) =>
     (await experimentsOn(holdsAt(1, 2), places).find())?.place?.frames[0]?.line;
   assertEquals(await lineOf(PLACES), 12);
-  assertEquals(
-    await lineOf(
-      PLACES.map((place) => ({ ...place, isChosen: place.site === 1 })),
-    ),
-    11,
-  );
+  for (const paused of PLACES) {
+    const places = PLACES.map((one) => ({ ...one, isChosen: one === paused }));
+    assertEquals(await lineOf(places), 12);
+  }
 });
 
 Deno.test("a switch has no place if it needs several locks, or several nodes", async () => {
