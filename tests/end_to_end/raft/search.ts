@@ -59,7 +59,8 @@ async function search(
   );
   const cpuSeconds = readChildrenSeconds() - before;
   if (stdout === "") throw new Error(`gyre sim printed no result: ${stderr}`);
-  const { text, seeds, run } = JSON.parse(stdout);
+  const { text: lines, seeds, run } = JSON.parse(stdout);
+  const text = lines.join("\n");
   const cause = run?.diagnosis?.cause?.kind;
   return { code, text, failedSeed: seeds.failed[0], cause, cpuSeconds };
 }
