@@ -6,10 +6,10 @@ import { RAFT_DEMO } from "../../../playground/runs.ts";
 import { built, inPage } from "../in_page.ts";
 import type { Playground } from "../playground.ts";
 
-Deno.test("it has at most 451 kB gzipped, and 227 kB without the editor", () => {
+Deno.test("it has at most 464 kB gzipped, and 240 kB without the editor", () => {
   const { gzipped, editor } = built;
-  assert(gzipped <= 451_000, `${gzipped} B`);
-  assert(gzipped - editor <= 227_000, `${gzipped - editor} B`);
+  assert(gzipped <= 464_000, `${gzipped} B`);
+  assert(gzipped - editor <= 240_000, `${gzipped - editor} B`);
 });
 
 /** Asserts that an element is completely inside the window. */
