@@ -46,7 +46,8 @@ jobs:
             3.15
       # Each release of Clippy has new rules.
       - run: rustup default 1.100.1
-      - run: CHROMIUM=$(command -v google-chrome) .ci/run "$FORM"
+      # Ubuntu has no packages of Debian's browsers, but the runner has its own.
+      - run: CHROMIUM=$(command -v google-chrome) FIREFOX=$(command -v firefox) .ci/run "$FORM"
   portable:
     strategy:
       fail-fast: false

@@ -41,4 +41,4 @@ jobs:
         with:
           go-version: stable
           cache: false
-      - run: CHROMIUM=$(command -v google-chrome) .ci/run ${{ matrix.search }}
+      - run: CHROMIUM=$(command -v google-chrome) FIREFOX=$(command -v firefox) .ci/run ${{ matrix.search }}

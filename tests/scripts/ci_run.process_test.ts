@@ -46,6 +46,17 @@ test(".ci/run installs without asking only in CI", { ignore }, async () => {
   }
 });
 
+test(
+  ".ci/run installs Firefox, unless FIREFOX names one",
+  { ignore },
+  async () => {
+    const offersFirefox = async (variables: string[]) =>
+      (await run(variables, "", "</dev/null")).output.includes(" firefox-esr ");
+    assertEquals(await offersFirefox([]), true);
+    assertEquals(await offersFirefox(["FIREFOX=/bin/sh"]), false);
+  },
+);
+
 test(".ci/run installs only what the user agrees to", { ignore }, async () => {
   assertEquals((await run([], "y\nn\n")).calls, ["rustup component"]);
   assertEquals((await run([], "\nyes\n")).calls, [

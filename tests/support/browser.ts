@@ -15,9 +15,6 @@ export const isFirefox: boolean = Deno.env.get("BROWSER") === "firefox";
 export const hasBrowser: boolean = isFirefox
   ? hasFirefox()
   : isThere("Chromium", chromiumPath);
-if (!hasBrowser && Deno.env.get("CI") === "true") {
-  throw new Error("CI must test in a browser, but there is none");
-}
 
 function exists(path: string): boolean {
   try {
@@ -28,16 +25,21 @@ function exists(path: string): boolean {
   }
 }
 
-/** Whether a browser is installed at a path. Prints a warning if it isn't. */
+/**
+ * Whether a browser is installed at a path. Prints a warning if it isn't.
+ *
+ * @throws {Error} The browser is missing in CI, which must not skip its tests.
+ */
 function isThere(name: string, path: string): boolean {
   if (exists(path)) return true;
-  console.error(
-    `NOT TESTED in ${name}: there is no ${path}. Install it, or set ${name.toUpperCase()} to its path`,
-  );
+  const text =
+    `NOT TESTED in ${name}: there is no ${path}. Install it, or set ${name.toUpperCase()} to its path`;
+  if (Deno.env.get("CI") === "true") throw new Error(text);
+  console.error(text);
   return false;
 }
 
-/** Whether Firefox is installed. Prints a warning if it isn't. */
+/** Whether Firefox is installed. Without it, this warns, or throws in CI. */
 export function hasFirefox(): boolean {
   return isThere("Firefox", firefoxPath);
 }
@@ -59,9 +61,9 @@ export function launch(): Promise<Browser> {
   });
 }
 
-/** Starts an installed Firefox. Playwright 1.65 needs a newer one than Debian's. */
-export function launchFirefox(): Promise<Browser> {
-  return firefox.launch({
+/** Starts an installed Firefox, in light colours and with reduced motion. */
+export async function launchFirefox(): Promise<Browser> {
+  const browser = await firefox.launch({
     channel: "moz-firefox",
     executablePath: firefoxPath,
     firefoxUserPrefs: {
@@ -69,4 +71,26 @@ export function launchFirefox(): Promise<Browser> {
       "dom.events.testing.asyncClipboard": true, // tests may write to it
     },
   });
+  skipChoiceOfColours(browser);
+  return browser;
+}
+
+/** Playwright's connection to Firefox, which speaks WebDriver BiDi. */
+interface Session {
+  send(command: string, parameters: unknown): Promise<unknown>;
+}
+
+/**
+ * Keeps Playwright from choosing the colours of each new context. Firefox ESR
+ * 153 lacks that command, and Playwright has no option to leave it out, so this
+ * uses its internals.
+ */
+function skipChoiceOfColours(browser: Browser): void {
+  const server = Reflect.get(browser, "_connection").toImpl(browser);
+  const session: Session = server._browserSession;
+  const send = session.send.bind(session);
+  session.send = (command, parameters) =>
+    command === "emulation.setMediaFeaturesOverride"
+      ? Promise.resolve({})
+      : send(command, parameters);
 }

@@ -102,6 +102,7 @@ export const PROGRAMS: Checks = {
     ),
     short: tests(
       "playground/page/start.system",
+      "playground/firefox.system",
       "tools/report/pages/player.system",
       "tools/report/pages/report_page.system",
     ),
@@ -109,6 +110,7 @@ export const PROGRAMS: Checks = {
     shortTests: [
       "gzipped",
       "five nodes elect",
+      "in Firefox",
       "plays all messages",
       "reports in a browser",
     ],
