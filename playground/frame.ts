@@ -199,6 +199,15 @@ export interface Broken {
   nodes: readonly string[];
 }
 
+/** The nodes that keep requests which get no replies. */
+export interface Leaking {
+  nodes: readonly string[];
+  /** Whether the run has proved a leak. Otherwise, the replies may yet come. */
+  isCertain: boolean;
+  /** A sentence about them, without its full stop. */
+  said: string;
+}
+
 /** The result of a check so far. */
 export interface Verdict {
   /** The name of the check. */
@@ -265,6 +274,10 @@ export interface Frame {
   /** The last two leaders of Gyre's Raft, in order. They may have stopped leading. */
   elected?: readonly Elected[] | undefined;
   broken: readonly Broken[];
+  /** A leak doesn't stop the run, so that the user can watch it grow. */
+  leak?: Leaking | undefined;
+  /** The reason why the checks of a run that has ended couldn't decide. */
+  doubt?: string | undefined;
   /** Whether the user's code has caused an error since the last frame. */
   hasError: boolean;
   /** The description of the last step, after a single step. */
@@ -272,3 +285,6 @@ export interface Frame {
   /** The decision that a Raft node made in the last step. */
   decision?: string | undefined;
 }
+
+/** The part of a frame that shows the nodes and the network. */
+export type Scene = Pick<Frame, "nodes" | "flying" | "cuts">;

@@ -2,9 +2,12 @@
  * The data of the page's side panels, which the simulation worker computes on
  * request. All times are simulated, in ms.
  */
-import type { InterventionOutcome } from "../lib/testing/sim/cluster/intervention.ts";
+import type {
+  Intervention,
+  InterventionOutcome,
+} from "../lib/testing/sim/cluster/intervention.ts";
 import type { ReplicaSnapshot } from "../lib/testing/sim/scenarios/replica_snapshot.ts";
-import type { Verdict } from "./frame.ts";
+import type { Scene, Verdict } from "./frame.ts";
 import type { Failure } from "./failure.ts";
 import type { LogLine } from "./log_line.ts";
 
@@ -21,6 +24,8 @@ export interface PanelQuery {
   logs?: boolean;
   /** Whether to include the chart of pending callbacks. */
   chart?: boolean;
+  /** Whether to include the scene before each of the user's changes. */
+  made?: boolean;
   /** Whether the workload's checker may run even if it takes long. */
   mayBeLong?: boolean;
   drawing?: DrawingWanted;
@@ -135,6 +140,15 @@ export interface AskedByHand {
   text: string;
 }
 
+/** A change that has taken effect. */
+export interface MadeChange {
+  /** The number of the intervention, from 0. */
+  number: number;
+  change: Intervention;
+  /** The scene just before the change. */
+  before: Scene;
+}
+
 /** The contents of the panels. */
 export interface Panels {
   /** The latest messages, newest first. `found` is the number of matching messages. */
@@ -167,6 +181,7 @@ export interface Panels {
   interventions: readonly InterventionOutcome[];
   /** The message that each intervention changed, such as "read n0 → n1". */
   changed: readonly (string | undefined)[];
+  made?: readonly MadeChange[] | undefined;
   asked: readonly AskedByHand[];
   /** The last error of the user's code. */
   codeError: Failure | undefined;

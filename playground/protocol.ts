@@ -43,6 +43,13 @@ export interface Session {
    */
   extended(run: LinkedRun, untilMs: number): Promise<LinkedRun>;
   /**
+   * Returns the changes of one run as they apply to a run with other code or
+   * rules. The loaded run stays as it is.
+   *
+   * @param other Has the original's changes that don't name a message.
+   */
+  repeated(original: ScriptedRun, other: ScriptedRun): Promise<Repeated>;
+  /**
    * Advances towards a time, but computes for no longer than one animation
    * frame.
    */
@@ -88,6 +95,19 @@ export interface Session {
    * whether more work remains.
    */
   prepare(): Promise<boolean>;
+}
+
+/** A run, and its source as JavaScript if it has one. */
+export interface ScriptedRun {
+  run: LinkedRun;
+  script: string | undefined;
+}
+
+/** The changes of one run, as they apply to another. */
+export interface Repeated {
+  interventions: readonly Intervention[];
+  /** The changes for which the other run has no corresponding message. */
+  leftOut: { kind: string; type: string; src: string; dest: string }[];
 }
 
 /** The result of an intervention. */

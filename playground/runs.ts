@@ -3,6 +3,7 @@
  * simulated runs.
  */
 import type { LinkedOptions, LinkedRun } from "../lib/testing/sim/link.ts";
+import { SIMULATION_DEFAULTS } from "../lib/testing/sim/options.ts";
 
 /** The workloads whose nodes replicate by Raft. */
 export const REPLICATED: readonly string[] = [
@@ -16,6 +17,8 @@ export const REPLICATED: readonly string[] = [
 const CHALLENGE_COUNT = 6;
 /** The simulator's default for the length of each phase of a run, in ms. */
 const DEFAULT_PHASE_MS = 10_000;
+/** The usual number of the clients' requests. */
+const OPERATIONS = 150;
 
 /** The names of all scenarios, first those of the challenges. Importing `SCENARIOS` would add the code of all nodes to the page. */
 export const WORKLOADS: readonly string[] = [
@@ -86,7 +89,7 @@ export function createRun(workload: string, choices: Choices = {}): LinkedRun {
     options: {
       seed: 1,
       nodes: 5,
-      operations: 150,
+      operations: OPERATIONS,
       durationMs: 20_000,
       recoveryMs: 8000,
       clientTimeoutMs: 3000,
@@ -112,6 +115,12 @@ export function ownRun(workload: string): LinkedRun {
     workload,
     usesStore ? { nodes: 3, meanMs: 40 } : { nodes: 3 },
   );
+}
+
+/** Returns options in which a client sends requests. The first lessons have none. */
+export function withRequests(options: LinkedOptions): LinkedOptions {
+  if (options.operations !== 0) return options;
+  return { ...options, operations: OPERATIONS, clients: options.clients ?? 1 };
 }
 
 /** Returns a run without its interventions. A run that has none is returned as it is. */
@@ -147,6 +156,19 @@ export function activeUntil(
   { durationMs = DEFAULT_PHASE_MS }: LinkedOptions,
 ): number {
   return durationMs;
+}
+
+/** Returns options with which clients go on for longer, at the same rate. */
+export function lengthen(
+  options: LinkedOptions,
+  factor: number,
+): LinkedOptions {
+  const { operations = SIMULATION_DEFAULTS.operations } = options;
+  return {
+    ...options,
+    operations: operations * factor,
+    durationMs: activeUntil(options) * factor,
+  };
 }
 
 /** Returns the earliest end of a run without violations, in ms. */

@@ -1,10 +1,15 @@
 /** A lesson: a leader that is cut off must not answer reads. */
 import type { Frame } from "../frame.ts";
 import {
+  changesOf,
+  findLeader,
   findSettledLeader,
+  isIsolated,
   isolate,
   type Lesson,
+  type LessonState,
   newClientId,
+  nodeOf,
 } from "./lesson.ts";
 import { raftRun } from "./raft.ts";
 
@@ -12,10 +17,27 @@ import { raftRun } from "./raft.ts";
  * Returns the node that is cut off from all others. That is the old leader,
  * even after it has stepped down.
  */
-function findIsolated({ nodes, cuts }: Frame): string | undefined {
-  return nodes.find(({ id }) =>
-    cuts.filter(({ src }) => src === id).length === nodes.length - 1
-  )?.id;
+function findIsolated(frame: Frame): string | undefined {
+  return frame.nodes.find(({ id }) => isIsolated(id, frame))?.id;
+}
+
+/** Whether the user has cut a leader off and then asked it for a value, in vain. */
+function hasAskedInVain(seen: LessonState): boolean {
+  const cuts = changesOf(seen, "partition", "cut");
+  return changesOf(seen, "ask").some(({ number, before }) => {
+    const request = seen.panels.asked.find((asked) => asked.number === number);
+    if (request?.f !== "read") return false;
+    const { node, outcome } = request;
+    const hasLed = cuts.some((cut) =>
+      cut.number < number && findLeader(cut.before)?.id === node
+    );
+    // A node that is down or paused answers nobody, whatever it believes.
+    const isOnlyCutOff = isIsolated(node, before) &&
+      isIsolated(node, seen.frame) &&
+      nodeOf(node, before)?.state === "up";
+    return hasLed && isOnlyCutOff &&
+      (outcome === "failed" || outcome === "unanswered");
+  });
 }
 
 export const deposed: Lesson = {
@@ -65,11 +87,7 @@ export const deposed: Lesson = {
     },
     " as a new client, and play until the client gives up.",
   ],
-  isDone: ({ panels: { asked }, frame }) =>
-    asked.some(({ f, node, outcome }) =>
-      f === "read" && (outcome === "failed" || outcome === "unanswered") &&
-      frame.cuts.some(({ src }) => src === node)
-    ),
+  isDone: hasAskedInVain,
   answer:
     "The client got no value. The old leader can’t know whether the others have changed it since. So it may only reply while it reaches a majority. It reached nobody. Gyre’s leaders then step down, which Raft’s paper doesn’t require.",
 };

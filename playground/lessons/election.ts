@@ -1,11 +1,27 @@
 /** A lesson: Raft elects a new leader after a crash. */
 import {
+  changesOf,
   findLeader,
   findSettledLeader,
-  hasDone,
   type Lesson,
+  type LessonState,
 } from "./lesson.ts";
 import { FIRST_TERM, raftRun } from "./raft.ts";
+
+/** Whether the user has stopped or cut off a leader, and another node leads a later term. */
+function hasNextLeader(seen: LessonState): boolean {
+  const { frame } = seen;
+  const next = findLeader(frame);
+  const changes = changesOf(seen, "crash", "pause", "partition", "cut");
+  return changes.some(({ change, before }) => {
+    const old = findLeader(before);
+    if (old === undefined || next === undefined) return false;
+    const isHit = "node" in change
+      ? change.node === old.id
+      : frame.cuts.some(({ src, dest }) => src === old.id && dest === next.id);
+    return isHit && (next.term ?? 0) > (old.term ?? 0);
+  });
+}
 
 export const election: Lesson = {
   id: "election",
@@ -42,9 +58,7 @@ export const election: Lesson = {
     },
     ", and watch the rings.",
   ],
-  isDone: (seen) =>
-    hasDone(seen, "crash", "partition", "cut", "pause") &&
-    (findLeader(seen.frame)?.term ?? 0) > FIRST_TERM,
+  isDone: hasNextLeader,
   answer:
     "When a node’s ring runs out, it asks whether it could win (pre-candidate), and then for votes. The first to get three of five votes leads. Each node votes once per term, and only for a node whose data is at least as new as its own. The new term has a new colour.",
 };

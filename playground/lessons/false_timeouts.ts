@@ -1,6 +1,12 @@
 /** A lesson: a busy node looks like one that is down. */
 import { HANDLERS, helloRun } from "./hello.ts";
-import { hasDone, type Lesson, sumCounter } from "./lesson.ts";
+import {
+  changesOf,
+  growthOf,
+  type Lesson,
+  type LessonState,
+  nodeOf,
+} from "./lesson.ts";
 
 const IMPATIENT = `import type { Node } from "@gyre/node";
 
@@ -17,6 +23,21 @@ export function setUp(node: Node, { show }) {
     node.rpc("n1", { type: "hello" }, () => {}, { timeoutMs: 400 });
   });
 ${HANDLERS}`;
+
+/** This many late replies show that the timeouts are no accident. */
+const SEVERAL_REPLIES = 3;
+
+/** Whether n1 is slow, and several of its replies have come too late since. */
+function hasLateReplies(seen: LessonState): boolean {
+  const after = seen.frame;
+  const slowing = changesOf(seen, "slow").findLast(({ change }) =>
+    "node" in change && change.node === "n1"
+  );
+  if (!slowing || nodeOf("n1", after)?.state !== "slow") return false;
+  const period = { before: slowing.before, after };
+  const late = growthOf("n0", "late", period) + growthOf("n2", "late", period);
+  return late >= SEVERAL_REPLIES;
+}
 
 export const falseTimeouts: Lesson = {
   id: "false-timeouts",
@@ -48,8 +69,7 @@ export const falseTimeouts: Lesson = {
     },
     ", and watch the rings.",
   ],
-  // Several late replies show that the timeouts are no accident.
-  isDone: (seen) => hasDone(seen, "slow") && sumCounter(seen, "late") > 2,
+  isDone: hasLateReplies,
   answer:
     "Requests time out, although n1 answers each of them in the end. So after a timeout, the work may have been done. If the limit is too short, a busy node looks like a broken one.",
 };

@@ -1,8 +1,14 @@
 /** A lesson: gossip lets a node catch up after a partition. */
 import type { InterventionAction } from "../../lib/testing/sim/mod.ts";
-import type { Frame, NodeView } from "../frame.ts";
+import type { Frame, NodeView, Scene } from "../frame.ts";
 import { createRun } from "../runs.ts";
-import { isolate, type Lesson, type LessonState } from "./lesson.ts";
+import {
+  changesOf,
+  isIsolated,
+  isolate,
+  type Lesson,
+  type LessonState,
+} from "./lesson.ts";
 
 const GOSSIP = `import type { Node } from "@gyre/node";
 
@@ -57,36 +63,37 @@ function listNews({ shown = "" }: NodeView): number[] {
 }
 
 /** Whether n0 lacks something that all other nodes know. */
-export function lacksNews({ nodes }: Frame): boolean {
+export function lacksNews({ nodes }: Scene): boolean {
   const [own = [], ...others] = nodes.map(listNews);
   return others.flat().some((number) =>
     !own.includes(number) && others.every((news) => news.includes(number))
   );
 }
 
+function hasMissedNews(scene: Scene): boolean {
+  return isIsolated("n0", scene) && lacksNews(scene);
+}
+
 /** Returns the action that reconnects all nodes, once n0 has missed some news. */
 function reconnect(frame: Frame): InterventionAction | undefined {
-  if (frame.cuts.length === 0 || !lacksNews(frame)) return undefined;
+  if (!hasMissedNews(frame)) return undefined;
   const allNodes = frame.nodes.map(({ id }) => id);
   return { kind: "partition", groups: [allNodes] };
 }
 
 /**
- * Whether all nodes have the same news, one round after the user has
- * reconnected them.
+ * Whether n0 had missed news when the user reconnected it, and all nodes have the
+ * same news one round later.
  */
-function hasCaughtUp({ frame, panels }: LessonState): boolean {
-  if (frame.cuts.length > 0) return false;
-  // Nothing is cut, so the latest change of the network has reconnected it. A
-  // partition with a single group does that too.
-  const reconnection = panels.interventions.findLast(
-    ({ outcome, intervention: { kind } }) =>
-      outcome === "done" && (kind === "partition" || kind === "mend"),
-  );
-  const connectedMs = reconnection?.intervention.atMs;
-  if (connectedMs === undefined) return false;
-  const versions = new Set(frame.nodes.map((node) => listNews(node).join()));
-  return frame.nowMs > connectedMs + ROUND_MS && versions.size === 1;
+function hasCaughtUp(seen: LessonState): boolean {
+  const { nodes, cuts, nowMs } = seen.frame;
+  // A partition with a single group connects all nodes.
+  const reconnection = changesOf(seen, "partition", "mend")
+    .findLast(({ before }) => hasMissedNews(before));
+  const connectedMs = reconnection?.change.atMs;
+  if (connectedMs === undefined || cuts.length > 0) return false;
+  const versions = new Set(nodes.map((node) => listNews(node).join()));
+  return nowMs > connectedMs + ROUND_MS && versions.size === 1;
 }
 
 export const gossip: Lesson = {

@@ -16,12 +16,17 @@ export const HANDLERS = `  node.on("hello", () => ({}));
  *
  * @param source The nodes' code.
  * @param meanMs The time that each message takes, in ms.
+ * @param durationMs The time in which the user can change the run.
  */
-export function helloRun(source: string, meanMs: number): LinkedRun {
+export function helloRun(
+  source: string,
+  meanMs: number,
+  durationMs: number = 30_000,
+): LinkedRun {
   const run = createRun("echo", {
     nodes: 3,
     operations: 0,
-    durationMs: 30_000,
+    durationMs,
     source,
   });
   const network = { latency: { distribution: "constant", meanMs } } as const;

@@ -1,6 +1,12 @@
 /** A lesson: a reply that comes after its timeout is ignored. */
 import { HANDLERS, helloRun, inTurns } from "./hello.ts";
-import { hasDone, type Lesson, onNext, sumCounter } from "./lesson.ts";
+import {
+  changesOf,
+  findTimedOut,
+  growthOf,
+  type Lesson,
+  onNext,
+} from "./lesson.ts";
 
 const ASK =
   `    node.rpc(next, { type: "hello" }, () => {}, { timeoutMs: 1500 });`;
@@ -42,7 +48,12 @@ export const lateDuplicate: Lesson = {
     })),
     ", and follow the dot with the orange circle.",
   ],
-  isDone: (seen) => hasDone(seen, "delay") && sumCounter(seen, "late") > 0,
+  isDone: (seen) =>
+    changesOf(seen, "delay").some((made) => {
+      const asker = findTimedOut(made, seen.frame);
+      const period = { before: made.before, after: seen.frame };
+      return asker !== undefined && growthOf(asker, "late", period) > 0;
+    }),
   answer:
     "The ring ran out first, and the node has dealt with the failure. If it also used the reply, it would finish one request twice. So each request ends once: with a reply or a timeout.",
 };

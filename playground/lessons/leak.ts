@@ -9,15 +9,14 @@ const LEAKY = `import type { Node } from "@gyre/node";
 export function setUp(node: Node, { show }) {
   show(() => node.pendingCount + " waiting");
 
-  const stop = node.every(150, () => {
+  node.every(150, () => {
     const timeoutMs = node.nodeId === "n0" ? 3_600_000 : 1500;
     node.rpc("nobody", { type: "hello" }, () => {}, { timeoutMs });
   });
-  node.after(30_000, stop);
 ${HANDLERS}`;
 
-/** A node that reaps after 1.5 s never has more requests than this. */
-const MOST_PENDING_WITH_REAPER = 11;
+/** The question is about the next minutes, so the leak grows for that long. */
+const DURATION_MS = 300_000;
 
 // The lesson is done once n0 has more than MANY_PENDING requests while the
 // other nodes have fewer than FEW_PENDING, so that the contrast is obvious.
@@ -27,7 +26,7 @@ const FEW_PENDING = 20;
 export const leak: Lesson = {
   id: "leak",
   title: "Requests that wait",
-  run: helloRun(LEAKY, 120),
+  run: helloRun(LEAKY, 120, DURATION_MS),
   fromMs: 1500,
   speed: 1,
   idea:
@@ -42,18 +41,10 @@ export const leak: Lesson = {
     right: 1,
   },
   task: ["Play, and compare the rings of the three nodes."],
-  isDone: ({ frame: { nodes: [leaky, ...others] } }) =>
+  isDone: ({ frame: { leak, nodes: [leaky, ...others] } }) =>
+    leak?.isCertain === true &&
     leaky !== undefined && leaky.pending > MANY_PENDING &&
     others.every(({ pending }) => pending < FEW_PENDING),
-  mistake({ nodes: [leaky] }) {
-    if (leaky === undefined) return undefined;
-    if (leaky.pending <= MOST_PENDING_WITH_REAPER) return undefined;
-    return {
-      nodes: [leaky.id],
-      text:
-        `n0 leaks: it keeps ${leaky.pending} requests in memory, and no reply will come.`,
-    };
-  },
   answer:
     "n0 keeps all its requests for an hour. n1 and n2 remove theirs after 1.5 s, when the time is up. Gyre, the library that these nodes use, calls that reaping.",
 };

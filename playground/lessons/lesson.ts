@@ -5,16 +5,14 @@
  */
 import type { InterventionAction } from "../../lib/testing/sim/mod.ts";
 import type { LinkedRun } from "../../lib/testing/sim/link.ts";
-import type { Flying, Frame, NodeCounts, NodeView } from "../frame.ts";
+import type { Flying, Frame, NodeCounts, NodeView, Scene } from "../frame.ts";
 import { isNodeId } from "../ids.ts";
-import type { Panels } from "../panels.ts";
+import type { MadeChange, Panels } from "../panels.ts";
 
 /** The state of the page, from which a lesson decides whether it is done. */
 export interface LessonState {
   frame: Frame;
   panels: Panels;
-  /** The current run. Its source may have been changed. */
-  run: LinkedRun;
 }
 
 /** A question to guess before the run shows the answer. */
@@ -68,7 +66,10 @@ export interface Lesson {
   question: Question;
   /** The user's task, as text with buttons. */
   task: readonly (string | Control)[];
-  /** Whether the picture shows the answer. The run pauses then. */
+  /**
+   * Whether the run shows the answer, as the effect of the task's action. The run
+   * pauses then.
+   */
   isDone(seen: LessonState): boolean;
   /** Returns the mistake that the picture shows, for lessons whose code can't notice it. */
   mistake?: (frame: Frame) => Mistake | undefined;
@@ -105,7 +106,7 @@ export function onNext(
 }
 
 /** Returns the leader of the latest term, if it is not down. */
-export function findLeader({ nodes }: Frame): NodeView | undefined {
+export function findLeader({ nodes }: Scene): NodeView | undefined {
   const leaders = nodes.filter(({ role, state }) =>
     role === "leader" && state !== "down"
   );
@@ -136,37 +137,66 @@ export function isolate(id: string, { nodes }: Frame): string[][] {
   return [others, [id]];
 }
 
-/** Returns the sum of a counter over all nodes. */
-export function sumCounter(
-  { frame }: LessonState,
+/** Whether no message of a node reaches another node. */
+export function isIsolated(id: string, { nodes, cuts }: Scene): boolean {
+  return cuts.filter(({ src }) => src === id).length === nodes.length - 1;
+}
+
+/** Returns a node of a scene. */
+export function nodeOf(id: string, { nodes }: Scene): NodeView | undefined {
+  return nodes.find((node) => node.id === id);
+}
+
+/** Returns how much a counter of a node has grown from one scene to a later one. */
+export function growthOf(
+  id: string,
   name: keyof NodeCounts,
+  { before, after }: { before: Scene; after: Scene },
 ): number {
-  return frame.nodes.reduce((sum, { counts }) => sum + counts[name], 0);
+  const count = (scene: Scene) => nodeOf(id, scene)?.counts[name] ?? 0;
+  return count(after) - count(before);
+}
+
+/** Returns the user's changes of the given kinds that have taken effect. */
+export function changesOf(
+  { panels: { made = [] } }: LessonState,
+  ...kinds: InterventionAction["kind"][]
+): MadeChange[] {
+  return made.filter(({ change }) => kinds.includes(change.kind));
+}
+
+/** Returns the message that a change has dropped, delayed or copied. */
+export function messageOf({ change, before }: MadeChange): Flying | undefined {
+  return before.flying.find(({ m }) =>
+    "message" in change && m === change.message
+  );
 }
 
 /**
- * Whether the user has made a successful intervention of any of the given
- * kinds.
+ * Returns the node that was waiting for a changed message or its reply, if that
+ * request has timed out since.
  */
-export function hasDone(
-  { panels }: LessonState,
-  ...kinds: InterventionAction["kind"][]
-): boolean {
-  return panels.interventions.some(({ intervention, outcome }) =>
-    outcome === "done" && kinds.includes(intervention.kind)
-  );
+export function findTimedOut(
+  made: MadeChange,
+  after: Scene,
+): string | undefined {
+  const message = messageOf(made);
+  if (message === undefined) return undefined;
+  const { src, dest, isReply } = message;
+  const [asker, peer] = isReply ? [dest, src] : [src, dest];
+  const { before } = made;
+  const waitingIn = (scene: Scene) =>
+    nodeOf(asker, scene)?.waiting.filter(({ dest }) => dest === peer) ?? [];
+  const ids = new Set(waitingIn(before).map(({ id }) => id));
+  const haveEnded = ids.size > 0 &&
+    waitingIn(after).every(({ id }) => !ids.has(id));
+  const hasTimedOut = growthOf(asker, "reaped", { before, after }) > 0;
+  return haveEnded && hasTimedOut ? asker : undefined;
 }
 
-/** Whether a check of the workload has failed. */
-export function hasFailedCheck({ panels }: LessonState): boolean {
-  return panels.verdicts.some(({ isOwn, outcome }) =>
-    isOwn && outcome === "broken"
-  );
-}
-
-/** Whether a node shows that something is wrong. */
-export function hasAlert({ frame }: LessonState): boolean {
-  return frame.nodes.some(({ alert }) => alert);
+/** Whether the check with this name has failed. */
+export function hasFailed({ frame }: LessonState, name: string): boolean {
+  return frame.broken.some(({ check }) => check === name);
 }
 
 /** Returns an unused client id, such as "c4" if there are three clients. */

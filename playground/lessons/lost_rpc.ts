@@ -1,6 +1,6 @@
 /** A lesson: only a timeout reveals a lost message. */
 import { HANDLERS, helloRun, inTurns } from "./hello.ts";
-import { hasDone, type Lesson, onNext, sumCounter } from "./lesson.ts";
+import { changesOf, findTimedOut, type Lesson, onNext } from "./lesson.ts";
 
 const ASK = `    node.rpc(next, { type: "hello" }, (error) => {
       if (error) timedOut++;
@@ -43,7 +43,10 @@ export const lostRpc: Lesson = {
     })),
     ", and watch the blue ring of its sender.",
   ],
-  isDone: (seen) => hasDone(seen, "drop") && sumCounter(seen, "reaped") > 0,
+  isDone: (seen) =>
+    changesOf(seen, "drop").some((made) =>
+      findTimedOut(made, seen.frame) !== undefined
+    ),
   answer:
     "The ring ran out, and turned red: the request has timed out. Nothing else told the sender. That is why every request needs a time limit.",
 };

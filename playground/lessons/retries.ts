@@ -1,6 +1,13 @@
 /** A lesson: a repeated request takes effect twice, unless it has an id. */
 import { createRun } from "../runs.ts";
-import { hasAlert, hasDone, type Lesson } from "./lesson.ts";
+import {
+  changesOf,
+  findTimedOut,
+  type Lesson,
+  type LessonState,
+  messageOf,
+  nodeOf,
+} from "./lesson.ts";
 
 const RETRYING = `import type { Node } from "@gyre/node";
 
@@ -55,6 +62,15 @@ const ONCE = RETRYING.replace(
 `,
 );
 
+/** Whether the user has dropped a reply to an addition, and the counter is wrong after the retry. */
+function hasAddedTwice(seen: LessonState): boolean {
+  const hasRetried = changesOf(seen, "drop").some((made) =>
+    messageOf(made)?.type === "apply_ok" &&
+    findTimedOut(made, seen.frame) !== undefined
+  );
+  return hasRetried && nodeOf("n0", seen.frame)?.alert === true;
+}
+
 export const retries: Lesson = {
   id: "retries",
   title: "Trying again",
@@ -92,7 +108,7 @@ export const retries: Lesson = {
     },
     " from n0, and watch the counter below it.",
   ],
-  isDone: (seen) => hasDone(seen, "drop") && hasAlert(seen),
+  isDone: hasAddedTwice,
   answer:
     "n0 added the same number twice. The sender can’t know whether the request or the reply was lost. So give each request an id, and do each id only once.",
   better: ONCE,

@@ -1,7 +1,13 @@
 /** A lesson: a partition can leave two leaders. */
 import type { Frame } from "../frame.ts";
 import { createRun } from "../runs.ts";
-import { hasDone, hasFailedCheck, isolate, type Lesson } from "./lesson.ts";
+import {
+  changesOf,
+  hasFailed,
+  isIsolated,
+  isolate,
+  type Lesson,
+} from "./lesson.ts";
 
 const TWO_LEADERS = `import type { Node } from "@gyre/node";
 
@@ -98,8 +104,8 @@ export const splitBrain: Lesson = {
   // A crash doesn't count. It makes n0 forget its numbers, so the check would
   // fail even with a single leader.
   isDone: (state) =>
-    hasDone(state, "partition", "cut") && !hasDone(state, "crash") &&
-    hasFailedCheck(state),
+    isIsolated("n0", state.frame) && changesOf(state, "crash").length === 0 &&
+    hasFailed(state, "unique-ids"),
   mistake: ({ broken: [violation], nodes }) => {
     if (violation === undefined) return undefined;
     const leaders = nodes.filter(({ role }) => role === "leader");

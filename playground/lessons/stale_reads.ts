@@ -1,6 +1,6 @@
 /** A lesson: a sequentially consistent store may return old values. */
 import { createRun } from "../runs.ts";
-import { hasFailedCheck, type Lesson } from "./lesson.ts";
+import { hasFailed, type Lesson } from "./lesson.ts";
 
 const SEQ = `import type { Node } from "@gyre/node";
 
@@ -51,7 +51,7 @@ export const staleReads: Lesson = {
     right: 1,
   },
   task: ["Play, and watch the results below the nodes until the run stops."],
-  isDone: hasFailedCheck,
+  isDone: (seen) => hasFailed(seen, "linearizable"),
   mistake({ broken: [violation] }) {
     if (violation === undefined) return undefined;
     return { nodes: violation.nodes.slice(0, 2), text: violation.said };

@@ -1,6 +1,12 @@
 /** A lesson: the wall clock can jump, so it can't measure timeouts. */
 import { HANDLERS, helloRun, inTurns } from "./hello.ts";
-import { hasAlert, hasDone, type Lesson } from "./lesson.ts";
+import {
+  changesOf,
+  growthOf,
+  type Lesson,
+  type LessonState,
+  nodeOf,
+} from "./lesson.ts";
 
 const ASK =
   `    const request = { deadline: now() + WAIT, stop: new AbortController() };
@@ -42,6 +48,16 @@ const BY_STOPWATCH = BY_WALL_CLOCK.replace(
   "node.now(); // never jumps",
 );
 
+/** Whether n0 has cancelled a request since its wall clock jumped ahead. */
+function hasGivenUpEarly(seen: LessonState): boolean {
+  const after = seen.frame;
+  const aheadMs = nodeOf("n0", after)?.wallAheadMs ?? 0;
+  return changesOf(seen, "clock").some(({ before }) =>
+    aheadMs > (nodeOf("n0", before)?.wallAheadMs ?? 0) &&
+    growthOf("n0", "cancelled", { before, after }) > 0
+  );
+}
+
 export const wallClock: Lesson = {
   id: "wall-clock",
   title: "The time of day",
@@ -72,7 +88,7 @@ export const wallClock: Lesson = {
     },
     " while it waits, and watch its ring.",
   ],
-  isDone: (seen) => hasDone(seen, "clock") && hasAlert(seen),
+  isDone: hasGivenUpEarly,
   answer:
     "By its clock, the time was up at once. So n0 gave up, although the reply would have come in time. Don’t measure time with Date.now(). Use a clock that never jumps, like performance.now(), or node.now() here.",
   better: BY_STOPWATCH,

@@ -10,6 +10,7 @@ import { computed, effect, signal } from "@preact/signals";
 import { shortHash } from "../hash.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import { LESSONS } from "../lessons/mod.ts";
+import { findLessonWith } from "../lessons/of_run.ts";
 import { baseWorkload } from "../runs.ts";
 import { exampleOf } from "../views/examples.ts";
 import { notice, recipe } from "./model.ts";
@@ -108,12 +109,6 @@ export const runState = computed(() => {
   if (source === file.value.code) return "running";
   return ranId.value === file.value.id ? "changed" : "not running";
 });
-
-function findLessonWith(source: string): Lesson | undefined {
-  return LESSONS.find(({ run, better }) =>
-    run.source === source || better === source
-  );
-}
 
 function lessonName({ id }: Lesson): string {
   return `Lesson ${LESSONS.findIndex((lesson) => lesson.id === id) + 1}`;

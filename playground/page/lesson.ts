@@ -74,19 +74,25 @@ const mistakeInFrame = computed((): Mistake | undefined => {
 export const hasMistake = computed(() => mistakeInFrame.value !== undefined);
 
 /**
- * The mistake that the page may name. An open lesson must not give its answer
- * away before it is done.
+ * Whether the page must not name what goes wrong. An open lesson must not give
+ * its answer away before it is done, unless the user has changed its code.
  */
-export const mistake = computed((): Mistake | undefined => {
-  const isSecret = lesson.value !== undefined && !isDone.value;
-  return isSecret ? undefined : mistakeInFrame.value;
-});
+export const isSecret = computed((): boolean =>
+  lesson.value !== undefined && !isDone.value &&
+  recipe.value.source === lesson.value.run.source
+);
 
-/** The nodes whose text shows a mistake. */
+/** The mistake that the page may name. */
+export const mistake = computed((): Mistake | undefined =>
+  isSecret.value ? undefined : mistakeInFrame.value
+);
+
+/** The nodes whose text shows a mistake, or that leak. */
 export const warnings = computed((): readonly NodeView[] => {
-  const nodes = textFrame.value?.nodes ?? [];
+  const { nodes = [], leak } = textFrame.value ?? {};
+  const leaking = isSecret.value ? [] : leak?.nodes ?? [];
   return nodes.filter(({ id, alert }) =>
-    alert || mistake.value?.nodes.includes(id)
+    alert || leaking.includes(id) || mistake.value?.nodes.includes(id)
   );
 });
 
@@ -152,11 +158,7 @@ effect(() => {
   if (!current || !textFrame.value || !panels.value) return;
   if (isDone.value) return;
   if (guess.value === undefined) return; // the user guesses first
-  const seen = {
-    frame: textFrame.value,
-    panels: panels.value,
-    run: recipe.value,
-  };
+  const seen = { frame: textFrame.value, panels: panels.value };
   if (!current.isDone(seen)) return;
   doneMs.value = seen.frame.nowMs;
   pause();

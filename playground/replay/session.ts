@@ -8,7 +8,7 @@ import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import type { Frame, NodeState, NodeView } from "../frame.ts";
 import { type LogLine, MAX_LOG_LINES } from "../log_line.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";
-import type { Intervened, Point, Session } from "../protocol.ts";
+import type { Intervened, Point, Repeated, Session } from "../protocol.ts";
 import { drawDiagram } from "../worker/diagram.ts";
 import { countsOf } from "../worker/node_view.ts";
 import { MAX_ROWS, Recorder } from "../worker/recorder.ts";
@@ -71,6 +71,10 @@ export class RecordedSession implements Session {
 
   load(): Promise<Frame> {
     return this.seek({ atMs: this.#recording.startMs });
+  }
+
+  repeated(): Promise<Repeated> {
+    return Promise.resolve({ interventions: [], leftOut: [] });
   }
 
   extended(run: LinkedRun): Promise<LinkedRun> {

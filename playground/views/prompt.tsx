@@ -6,7 +6,9 @@ import type { VNode } from "preact";
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { Frame } from "../frame.ts";
+import { leak } from "../lessons/leak.ts";
 import { file, lastFile, openFile, runState } from "../page/files.ts";
+import { beginLesson } from "../page/lesson.ts";
 import { ownLesson } from "../page/links.ts";
 import { formatMs } from "../page/format_ms.ts";
 import {
@@ -87,11 +89,19 @@ function showsIdleCode(): boolean {
 
 /** Explains the start page's picture, and offers the next steps. */
 function ReaperIntroduction(): VNode {
+  const offersOther = nextLesson.value !== undefined &&
+    nextLesson.value !== leak;
   return (
     <p>
       Three nodes ask a server that doesn’t exist. n1 and n2 reap their
-      callbacks after 1.5 s, while n0 leaks them. <NextLesson />
-      {nextLesson.value && " · "}
+      callbacks after 1.5 s. n0 leaks them, because it waits an hour for each
+      reply.{" "}
+      <InlineButton onClick={() => beginLesson(leak)}>
+        Open the lesson on leaks
+      </InlineButton>
+      {" · "}
+      {offersOther && <NextLesson />}
+      {offersOther && " · "}
       <InlineButton onClick={beginRaftDemo}>
         Watch Raft elect a leader
       </InlineButton>

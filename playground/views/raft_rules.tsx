@@ -1,10 +1,10 @@
 /** The choice between Gyre's elections and those of Raft's paper. */
 import type { VNode } from "preact";
-import { addHistoryEntry, withInterventions } from "../page/links.ts";
-import { frame, interventions, playing, recipe } from "../page/model.ts";
-import { begin, togglePlay } from "../page/run.ts";
+import { addHistoryEntry } from "../page/links.ts";
+import { frame, playing, recipe } from "../page/model.ts";
+import { beginWithSameChanges } from "../page/repeated_changes.ts";
+import { togglePlay } from "../page/run.ts";
 import { isReplicated } from "../runs.ts";
-import { repeatableChanges } from "./run_code.ts";
 
 /**
  * A folded checkbox that repeats a Raft run without PreVote and CheckQuorum.
@@ -48,12 +48,14 @@ export function RaftRules(): VNode | null {
  * and with Gyre's otherwise.
  */
 async function repeatWithRules(isPlain: boolean): Promise<void> {
-  const kept = repeatableChanges(interventions.value);
-  const { hasPlainElections: _, ...run } = withInterventions(kept);
+  const { hasPlainElections: _, ...run } = recipe.value;
   const wasPlaying = playing.value;
   addHistoryEntry();
-  await begin(isPlain ? { ...run, hasPlainElections: true } : run, {
-    atMs: frame.value?.nowMs ?? 0,
-  });
+  await beginWithSameChanges(
+    isPlain ? { ...run, hasPlainElections: true } : run,
+    {
+      atMs: frame.value?.nowMs ?? 0,
+    },
+  );
   if (wasPlaying) await togglePlay();
 }

@@ -5,9 +5,10 @@ import type { VNode } from "preact";
 import { plural } from "../../lib/util/plural.ts";
 import type { Frame, Verdict } from "../frame.ts";
 import { countVoters, votesNeeded } from "../page/voters.ts";
-import { hasMistake, mistake } from "../page/lesson.ts";
+import { hasMistake, isSecret, mistake } from "../page/lesson.ts";
 import { formatMs } from "../page/format_ms.ts";
 import { codeError, panels, recipe, violations } from "../page/model.ts";
+import { findShortfall, qualifyPass } from "../page/verdict.ts";
 import { isReplicated } from "../runs.ts";
 import { TraceHash } from "./trace_hash.tsx";
 
@@ -34,7 +35,6 @@ const SUMMARY_SIGNS: Record<Summary["kind"], string> = {
 export function Result({ frame }: { frame: Frame }): VNode {
   const verdicts = panels.value?.verdicts ?? [];
   const { kind, text } = summarize(frame, verdicts);
-  const hasClients = frame.clients.length > 0;
   const explainsTimeouts = kind === "holds" && !isReplicated(recipe.value);
   return (
     <section class={`result ${kind}`} aria-label="Result">
@@ -42,7 +42,7 @@ export function Result({ frame }: { frame: Frame }): VNode {
         <strong>{SUMMARY_SIGNS[kind]}</strong> {text}
       </p>
       {explainsTimeouts && <Timeouts frame={frame} />}
-      <Checks verdicts={verdicts} hasClients={hasClients} />
+      <Checks frame={frame} verdicts={verdicts} />
     </section>
   );
 }
@@ -62,11 +62,9 @@ function Timeouts({ frame }: { frame: Frame }): VNode | null {
 
 /** Lists the workload's own checks, and below them those of Gyre's library. */
 function Checks(
-  { verdicts, hasClients }: {
-    verdicts: readonly Verdict[];
-    hasClients: boolean;
-  },
+  { frame, verdicts }: { frame: Frame; verdicts: readonly Verdict[] },
 ): VNode {
+  const hasClients = frame.clients.length > 0;
   // Without clients, the workload's checks are shown only if they have failed.
   const workloadVerdicts = withoutRepeats(verdicts)
     .filter(({ isOwn }) => isOwn)
@@ -75,7 +73,7 @@ function Checks(
   return (
     <details>
       <summary>Checks</summary>
-      {workloadVerdicts.length > 0 && <Verdicts verdicts={workloadVerdicts} />}
+      <Verdicts verdicts={[...workloadVerdicts, leakVerdict(frame)]} />
       <details>
         <summary>
           {plural(libraryVerdicts.length, "check")} of Gyre itself
@@ -87,11 +85,31 @@ function Checks(
   );
 }
 
+function leakVerdict({ leak }: Frame): Verdict {
+  const text = leak?.said ?? "no node waits for minutes for a lost reply";
+  const verdict = { name: "leaks", isOwn: true, text, said: text };
+  if (leak === undefined) return { ...verdict, outcome: "holds" };
+  return { ...verdict, outcome: leak.isCertain ? "broken" : "unknown" };
+}
+
 /** Returns the most serious finding about the run. */
-function summarize(frame: Frame, verdicts: readonly Verdict[]): Summary {
-  if (codeError.value) return { kind: "broken", text: codeError.value.message };
-  const broken = verdicts.find(({ outcome }) => outcome === "broken");
-  if (broken) return { kind: "broken", text: broken.said };
+function summarize(
+  frame: Frame,
+  verdicts: readonly Verdict[],
+): Summary {
+  // The verdicts are computed after the frame, so they may lack its violations.
+  const broken = verdicts.find(({ outcome }) => outcome === "broken") ??
+    frame.broken[0];
+  // An error in the code explains more than the check that it breaks.
+  if (broken && !codeError.value) return { kind: "broken", text: broken.said };
+  const shortfall = findShortfall(frame);
+  if (shortfall?.kind === "leak" && isSecret.value) {
+    return { kind: "warning", text: UNNAMED_MISTAKE };
+  }
+  if (shortfall !== undefined) {
+    const kind = shortfall.kind === "doubt" ? "warning" : "broken";
+    return { kind, text: shortfall.text };
+  }
   const coming = violations.value.find(({ atMs }) => atMs >= frame.nowMs);
   if (coming) {
     return {
@@ -105,10 +123,8 @@ function summarize(frame: Frame, verdicts: readonly Verdict[]): Summary {
     return { kind: "warning", text: warning || UNNAMED_MISTAKE };
   }
   if (frame.ended) {
-    const text = warning
-      ? `All checks passed. ${warning}.`
-      : "All checks passed.";
-    return { kind: "holds", text };
+    const passed = `All checks passed${qualifyPass()}`;
+    return { kind: "holds", text: warning ? `${passed} ${warning}.` : passed };
   }
   if (warning) return { kind: "warning", text: warning };
   return { kind: "holds", text: "No check has failed so far." };

@@ -1,6 +1,6 @@
 /** Runs the code in the editor. */
-import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import type { LinkedRun } from "../../lib/testing/sim/link.ts";
+import { findLessonWith } from "../lessons/of_run.ts";
 import { file } from "../page/files.ts";
 import { isDone, isRepeating, repeated, showLesson } from "../page/lesson.ts";
 import {
@@ -8,12 +8,14 @@ import {
   interventions,
   lesson,
   notice,
+  recipe,
   settings,
 } from "../page/model.ts";
 import { settingsFor } from "../page/own_settings.ts";
+import { beginWithSameChanges } from "../page/repeated_changes.ts";
 import { begin, runToEnd, togglePlay } from "../page/run.ts";
 import type { Point } from "../protocol.ts";
-import { baseWorkload, ownRun } from "../runs.ts";
+import { baseWorkload, ownRun, withRequests } from "../runs.ts";
 
 /**
  * Plays the code from the start. If it is a changed version of a finished
@@ -21,7 +23,9 @@ import { baseWorkload, ownRun } from "../runs.ts";
  */
 export async function playCode(): Promise<void> {
   const played = file.value;
-  if (!await loadCode()) return;
+  // The lessons without clients keep their picture as long as their code runs.
+  const needsRequests = findLessonWith(played.code) === undefined;
+  if (!await loadCode({ needsRequests })) return;
   await togglePlay();
   const current = lesson.value;
   // With the lesson's original code, the action is left to the user.
@@ -38,15 +42,33 @@ export async function playCode(): Promise<void> {
 
 /** Runs the code at full speed, up to its result. */
 export async function testCode(): Promise<void> {
-  if (await loadCode()) await runToEnd();
+  if (await loadCode({ needsRequests: true })) await runToEnd();
 }
 
-/** Starts a run of the code. Returns whether the code has loaded without an error. */
-async function loadCode(): Promise<boolean> {
+/**
+ * Starts a run of the code, with the settings of an earlier run if they fit.
+ * Returns whether the code has loaded without an error.
+ */
+async function loadCode(
+  { needsRequests }: { needsRequests: boolean },
+): Promise<boolean> {
   const { workload, code, lesson: lessonId } = file.value;
   isRepeating.value = false;
   closeLessonUnlessAbout(workload);
-  await begin(createRun(workload, code, lessonId), findStart(lessonId));
+  const previous = settingsFor(workload, lessonId);
+  // An open lesson repeats the user's action by itself.
+  const keepsChanges = previous === settings.value &&
+    lesson.value === undefined;
+  // A change may lie in the time by which the run was extended.
+  const hasChanges = keepsChanges && interventions.value.length > 0;
+  const { options, leavesOut } = hasChanges
+    ? recipe.value
+    : previous ?? ownRun(workload);
+  const run: LinkedRun = { workload, options, source: code };
+  if (leavesOut) run.leavesOut = leavesOut;
+  if (needsRequests) run.options = withRequests(options);
+  const start = keepsChanges ? beginWithSameChanges : begin;
+  await start(run, findStart(lessonId));
   return codeError.value === undefined;
 }
 
@@ -58,29 +80,6 @@ function closeLessonUnlessAbout(workload: string): void {
   }
 }
 
-/**
- * Returns a run of the code, with the settings of an earlier run if they fit.
- *
- * @param lessonId The lesson from which the code was copied.
- */
-function createRun(
-  workload: string,
-  code: string,
-  lessonId: string | undefined,
-): LinkedRun {
-  const previous = settingsFor(workload, lessonId);
-  const { options, leavesOut } = previous ?? ownRun(workload);
-  const run: LinkedRun = { workload, options, source: code };
-  if (leavesOut) run.leavesOut = leavesOut;
-  // Keep the user's interventions, so that edited code faces the same faults.
-  const kept = repeatableChanges(interventions.value);
-  const isSameRun = previous === settings.value && lesson.value === undefined;
-  if (isSameRun && kept.length > 0) {
-    run.options = { ...options, interventions: kept };
-  }
-  return run;
-}
-
 /** Returns a run's first moment. The open lesson's code starts where the lesson does. */
 function findStart(lessonId: string | undefined): Point {
   const current = lesson.value;
@@ -88,14 +87,4 @@ function findStart(lessonId: string | undefined): Point {
     return { step: 0 };
   }
   return { atMs: current.fromMs };
-}
-
-/**
- * Returns the changes that also apply to a run with other code or rules.
- * Changes to single messages don't, because messages then have other numbers.
- */
-export function repeatableChanges(
-  changes: readonly Intervention[],
-): Intervention[] {
-  return changes.filter((change) => !("message" in change));
 }

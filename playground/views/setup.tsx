@@ -16,7 +16,6 @@ import { showLesson } from "../page/lesson.ts";
 import { addHistoryEntry, ownLesson } from "../page/links.ts";
 import { drawer, settings, tab } from "../page/model.ts";
 import { begin, togglePlay } from "../page/run.ts";
-import { isStartPage } from "../page/start_page.ts";
 import {
   baseWorkload,
   createRun,
@@ -41,8 +40,9 @@ const SEED_LIMIT = 1e6;
  * starts a run.
  */
 export function SetupDrawer(): VNode {
-  // The start page's run has no clients, so a run with its options would be idle.
-  const offered = isStartPage.value ? RAFT_DEMO : settings.value;
+  // The first lessons have no clients, so a run with their options would be idle.
+  const isIdle = ownLesson.value?.run.options.operations === 0;
+  const offered = isIdle ? RAFT_DEMO : settings.value;
   const workload = useSignal(offered.workload);
   const options = useSignal<LinkedOptions>(offered.options);
   // A lesson's run has a source too, but that is not one of the user's files.

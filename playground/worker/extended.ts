@@ -5,7 +5,7 @@ import { planAllFaults } from "../../lib/testing/sim/cluster/fault_plan.ts";
 import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import { SIMULATION_DEFAULTS } from "../../lib/testing/sim/options.ts";
-import { activeUntil } from "../runs.ts";
+import { activeUntil, lengthen } from "../runs.ts";
 
 /**
  * Returns a longer version of a run. Everything up to the original's {@linkcode
@@ -14,16 +14,10 @@ import { activeUntil } from "../runs.ts";
  * @param untilMs Clients send requests at least until this time, in ms.
  */
 export function extendRun(run: LinkedRun, untilMs: number): LinkedRun {
-  const { operations = SIMULATION_DEFAULTS.operations, faults = [] } =
-    run.options;
+  const { faults = [] } = run.options;
   const durationMs = activeUntil(run.options);
   // A whole factor keeps the interval between requests the same.
-  const factor = Math.ceil(untilMs / durationMs);
-  const options = {
-    ...run.options,
-    operations: operations * factor,
-    durationMs: durationMs * factor,
-  };
+  const options = lengthen(run.options, Math.ceil(untilMs / durationMs));
   // A longer run would draw different random faults, so list the original's
   // faults explicitly.
   if (faults.length > 0) {

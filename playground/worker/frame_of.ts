@@ -4,7 +4,14 @@
  */
 import { isClient } from "../../lib/testing/causes/messages/message.ts";
 import type { HistoryEntry, Snapshot } from "../../lib/testing/sim/mod.ts";
-import type { Broken, Cut, Frame, Lost, WaitingClient } from "../frame.ts";
+import type {
+  Broken,
+  Cut,
+  Frame,
+  Lost,
+  Scene,
+  WaitingClient,
+} from "../frame.ts";
 import type { FirstBreak } from "./first_break.ts";
 import { toFlying } from "./flying.ts";
 import { type ReplicaOptions, toNodeView } from "./node_view.ts";
@@ -39,15 +46,15 @@ export interface FrameContext extends ReplicaOptions {
 
 /** Creates the frame of a snapshot. */
 export function createFrame(snapshot: Snapshot, context: FrameContext): Frame {
-  const { nowMs, steps, events, over, next, nodes } = snapshot;
+  const { nowMs, steps, events, over, next } = snapshot;
   return {
+    ...createScene(snapshot, context),
     nowMs,
     step: steps,
     events,
     endMs: Math.max(context.endMs, nowMs),
     nextMs: next?.atMs,
     ended: over,
-    nodes: nodes.map((node) => toNodeView(node, snapshot, context)),
     clients: context.clients,
     waitingClients: listWaitingClients(snapshot),
     unanswered: listUnansweredClients(snapshot, context.clients),
@@ -56,14 +63,24 @@ export function createFrame(snapshot: Snapshot, context: FrameContext): Frame {
       !snapshot.services.includes(id)
     ),
     stored: context.stored,
-    flying: snapshot.messages.map((message) => toFlying(message, snapshot)),
     lost: context.lost,
     callbacksEnded: listEndedCallbacks(snapshot, context.sinceMs),
-    cuts: listCuts(snapshot),
     partition: findLastPartition(snapshot),
     elected: context.elected,
     broken: listViolations(snapshot, context),
     hasError: context.hasError === true,
+  };
+}
+
+/** Returns the nodes and the network of a snapshot. */
+export function createScene(
+  snapshot: Snapshot,
+  options: ReplicaOptions,
+): Scene {
+  return {
+    nodes: snapshot.nodes.map((node) => toNodeView(node, snapshot, options)),
+    flying: snapshot.messages.map((message) => toFlying(message, snapshot)),
+    cuts: listCuts(snapshot),
   };
 }
 

@@ -15,7 +15,9 @@ import { earliestEndMs, isReplicated } from "../runs.ts";
 import { Checker } from "./checker.ts";
 import { CodeMonitor } from "./code_monitor.ts";
 import { Disks } from "./disks.ts";
+import { findDoubt } from "./doubt.ts";
 import { createFrame, listServices } from "./frame_of.ts";
+import { describeLeaks } from "./leak_text.ts";
 import { OwnConsole } from "./own_console.ts";
 import { loadCode, type RunScript } from "./own_node.ts";
 import { withoutEntries } from "./processes.ts";
@@ -48,6 +50,8 @@ export class LoadedRun {
   readonly disks: Disks | undefined;
   /** Whether the user's code has logged an error since the last frame. */
   hasError = false;
+  /** The time at which the nodes' timers stop, and the run ends unless RPCs are pending. */
+  readonly endMs: number;
   readonly #options: SimulationOptions;
   /**
    * The next frame shows the messages lost and the requests ended since this
@@ -74,6 +78,7 @@ export class LoadedRun {
       options.setUp = withoutEntries(options.setUp, host.showsEntries);
     }
     this.#options = options;
+    this.endMs = earliestEndMs(options);
     this.shown = new ShownRun(options, this.output, host.alive);
     const { playback } = this.shown;
     this.recorder = new Recorder(playback.trace);
@@ -125,7 +130,7 @@ export class LoadedRun {
       // Report a flood of messages at once, before it slows the machine down
       // further.
       hasError: this.hasError || this.monitor?.detectFlood(state) === true,
-      endMs: earliestEndMs(this.#options),
+      endMs: this.endMs,
       lost: recorder.lost(this.#since.events, events, nowMs),
       services: listServices(state, recorder.endpoints(events)),
       stored: recorder.stored(events),
@@ -133,7 +138,18 @@ export class LoadedRun {
     });
     this.hasError = false;
     this.#since = state;
-    return frame;
+    const activeMs = Math.min(nowMs, this.endMs);
+    const leak = describeLeaks(recorder.leaks({ events, activeMs }));
+    const result = state.over ? playback.simulation.result : undefined;
+    // The simulation would go on until the leaked RPCs time out, perhaps for
+    // hours in which nothing else happens.
+    const endsWithLeak = leak?.isCertain === true && nowMs >= this.endMs;
+    return {
+      ...frame,
+      ended: frame.ended || endsWithLeak,
+      leak,
+      doubt: result && findDoubt(result),
+    };
   }
 
   /** Like {@linkcode nextFrame}, but also describes the last step, if the state before it is known. */

@@ -4,8 +4,9 @@ import type {
   InterventionOutcome,
   Snapshot,
 } from "../../lib/testing/sim/mod.ts";
-import type { NodeLog, PanelQuery, Panels } from "../panels.ts";
+import type { MadeChange, NodeLog, PanelQuery, Panels } from "../panels.ts";
 import { listUserRequests } from "./asked.ts";
+import { createScene } from "./frame_of.ts";
 import type { LoadedRun } from "./loaded_run.ts";
 import { readLog } from "./log.ts";
 import { listRaftLogs } from "./raft_logs.ts";
@@ -47,6 +48,7 @@ export async function createPanels(
     changed: interventions.map(({ intervention }) =>
       describeChangedMessage(intervention, recorder)
     ),
+    made: wanted.made ? listMadeChanges(run, interventions) : undefined,
     asked: listUserRequests(state, history, playback.trace),
     codeError: run.monitor?.findError(state, {
       lastError: log.lastError,
@@ -87,6 +89,18 @@ function listOutcomes(
   return interventions.map((intervention, i) =>
     state.interventions[i] ?? { intervention, outcome: "to come" }
   );
+}
+
+function listMadeChanges(
+  { shown: { playback }, isReplicated, disks }: LoadedRun,
+  outcomes: readonly InterventionOutcome[],
+): MadeChange[] {
+  const options = { isReplicated, hasDisks: disks !== undefined };
+  return outcomes.flatMap(({ intervention: change, outcome }, number) => {
+    const state = playback.stateBefore(number);
+    if (outcome !== "done" || state === undefined) return [];
+    return { number, change, before: createScene(state, options) };
+  });
 }
 
 function describeChangedMessage(

@@ -10,6 +10,8 @@ import type {
   Intervention,
   InterventionAction,
 } from "../../lib/testing/sim/cluster/intervention.ts";
+import type { Snapshot } from "../../lib/testing/sim/snapshot.ts";
+import { parseEvent } from "./trace_event.ts";
 
 /**
  * The distance, in steps, by which each checkpoint trails the current step. A
@@ -43,6 +45,8 @@ export class Playback {
   #checkpoints: Replay[] = [];
   readonly #trace: string[] = [];
   readonly #log: LogEntry[] = [];
+  /** The state just before each intervention, by the intervention's index. */
+  readonly #statesBefore = new Map<number, Snapshot>();
 
   /**
    * Creates a playback at the start of the run.
@@ -83,6 +87,11 @@ export class Playback {
     return this.simulation.interventions.map(({ intervention }) =>
       intervention
     );
+  }
+
+  /** Returns the state just before an intervention that the run has reached. */
+  stateBefore(index: number): Snapshot | undefined {
+    return this.#statesBefore.get(index);
   }
 
   /**
@@ -168,13 +177,14 @@ export class Playback {
   #createReplay(interventions: readonly Intervention[]): Replay {
     const { onTrace, onLog } = this.#options;
     const emitted = { trace: 0, log: 0 };
-    const simulation = new Simulation({
+    const simulation: Simulation = new Simulation({
       ...this.#options,
       interventions,
       onTrace: (line) => {
         emitted.trace++;
         if (emitted.trace <= this.#trace.length) return;
         this.#trace.push(line);
+        this.#keepStateBefore(line, simulation);
         onTrace?.(line);
       },
       onLog: (entry) => {
@@ -185,5 +195,13 @@ export class Playback {
       },
     });
     return { simulation, emitted };
+  }
+
+  /** Keeps the state if a trace line announces an intervention, which follows it. */
+  #keepStateBefore(line: string, simulation: Simulation): void {
+    if (!line.includes('"e":"intervene"')) return; // faster than parsing
+    const event = parseEvent(line);
+    if (event.e !== "intervene") return;
+    this.#statesBefore.set(event.number, simulation.snapshot());
   }
 }

@@ -4,6 +4,7 @@ import type { HistoryEntry } from "../../lib/testing/sim/mod.ts";
 import type { Elected, Frame, Lost } from "../frame.ts";
 import type { Chart, MessageDetails, PastFault } from "../panels.ts";
 import { createChart } from "./chart.ts";
+import { type Leak, LeakFinder, type LeakQuery } from "./leaks.ts";
 import { MessageIndex, type MessageList } from "./message_index.ts";
 import { Spans } from "./spans.ts";
 import { StoredNumber } from "./stored_number.ts";
@@ -23,6 +24,7 @@ class TraceIndex {
   readonly messages = new MessageIndex();
   readonly traffic = new Traffic();
   readonly spans = new Spans();
+  readonly leakFinder = new LeakFinder();
   readonly storedNumber = new StoredNumber();
   /** The lines at which processes started. */
   readonly startLines: number[] = [];
@@ -33,6 +35,7 @@ class TraceIndex {
     const event = parseEvent(json);
     const atMs = event.t;
     this.spans.add(event, line);
+    this.leakFinder.add(event, line);
     switch (event.e) {
       case "send":
         this.messages.addSent(event.m, line, json);
@@ -150,6 +153,11 @@ export class Recorder {
       if (event.m !== undefined) return event.m;
     }
     return undefined;
+  }
+
+  /** Returns the nodes that leak, or may leak. */
+  leaks(query: LeakQuery): Leak[] {
+    return this.#updateIndex().leakFinder.find(query);
   }
 
   /** Returns all faults in the trace. */

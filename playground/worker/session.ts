@@ -3,13 +3,20 @@ import type { Facts, InterventionAction } from "../../lib/testing/sim/mod.ts";
 import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import type { Frame } from "../frame.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";
-import type { Intervened, Point, Session } from "../protocol.ts";
+import type {
+  Intervened,
+  Point,
+  Repeated,
+  ScriptedRun,
+  Session,
+} from "../protocol.ts";
 import { extendRun } from "./extended.ts";
 import { findOperation } from "./headline.ts";
 import { importScript } from "./import_script.ts";
 import { type Host, LoadedRun } from "./loaded_run.ts";
 import type { RunScript } from "./own_node.ts";
 import { createPanels } from "./panels.ts";
+import { repeatChanges } from "./repeated_changes.ts";
 import type { ShownRun } from "./shown_run.ts";
 import { NO_MESSAGE } from "./step_text.ts";
 import {
@@ -59,15 +66,23 @@ export class SimulatedSession implements Session {
     return Promise.resolve(extendRun(run, untilMs));
   }
 
+  repeated(original: ScriptedRun, other: ScriptedRun): Promise<Repeated> {
+    const load = ({ run, script }: ScriptedRun) =>
+      new LoadedRun(run, script, this.#host);
+    return this.#enqueue(() => repeatChanges(load(original), load(other)));
+  }
+
   advance(toMs: number): Promise<Frame> {
     return this.#withRun(async (run) => {
       const { shown, checker } = run;
-      const { steps, events } = shown.state;
+      const { steps, events, nowMs } = shown.state;
       // A run that has gone back stops at its first wrong answer again.
       const { firstBreak } = checker;
       const isBeforeBreak = firstBreak && steps < firstBreak.step;
       const step = isBeforeBreak ? firstBreak.step : Infinity;
-      await shown.advance({ atMs: toMs, step }, () => run.hasError);
+      // A run with a leak ends at `endMs`, so there must be a frame at that time.
+      const atMs = nowMs < run.endMs ? Math.min(toMs, run.endMs) : toMs;
+      await shown.advance({ atMs, step }, () => run.hasError);
       const isFullSpeed = toMs === Infinity;
       if (!isFullSpeed && checker.checkForFailureSince(events)) {
         await checker.goToFirstBreak();

@@ -3,6 +3,7 @@
  * lines.
  */
 import type { TracedBody } from "../../lib/testing/trace/event.ts";
+import type { RpcStartEvent } from "../../lib/testing/trace/known_event.ts";
 
 export type { TraceEvent } from "../../lib/testing/trace/event.ts";
 
@@ -34,10 +35,17 @@ export type KnownEvent =
   | FaultEvent
   | { t: number; e: "recv"; m: number; garbled?: boolean }
   | { t: number; e: "lost"; m: number; why?: string }
-  | { t: number; e: "rpc"; node: string; id: number }
+  | RpcStartEvent
   | { t: number; e: "end"; node: string; id: number; how: string }
   | { t: number; e: "start"; node: string }
   | { t: number; e: "heal"; fault: number }
+  | {
+    t: number;
+    e: "intervene";
+    number: number;
+    kind: string;
+    message?: number;
+  }
   | { t: number; e: "complete" };
 
 /** Parses a line of a trace. */

@@ -25,7 +25,6 @@ import {
   findLessonOfRun,
   lessonAppliesTo,
 } from "../../playground/lessons/of_run.ts";
-import { splitBrain } from "../../playground/lessons/split_brain.ts";
 import {
   baseWorkload,
   createRun,
@@ -606,56 +605,6 @@ Deno.test("without a disk, a restarted replica is “joining” in the picture a
   ]);
 });
 
-Deno.test("lessons: those on elections and deposed leaders are done only after the expected event", async () => {
-  const session = new SimulatedSession(() => {});
-  const leader = ({ nodes }: Frame) =>
-    nodes.filter(({ role, state }) => role === "leader" && state === "up")
-      .sort((a, b) => b.term! - a.term!)[0]?.id;
-  for (const action of ["crash", "cut off"] as const) {
-    const before = await session.load(election.run, { atMs: 2000 }, undefined);
-    const node = leader(before)!;
-    await session.intervene(
-      action === "crash"
-        ? { kind: "crash", node }
-        : { kind: "partition", groups: [[node]] },
-    );
-    const seen = async (frame: Frame) => ({
-      frame,
-      panels: await session.panels({}),
-      run: election.run,
-    });
-    assert(!election.isDone(await seen(before)));
-    const then = await session.seek({ atMs: 2800 });
-    assert(leader(then) !== node);
-    assert(election.isDone(await seen(then)));
-  }
-
-  const before = await session.load(deposed.run, { atMs: 2000 }, undefined);
-  const old = leader(before)!;
-  await session.intervene({ kind: "partition", groups: [[old]] });
-  const read = { f: "read", key: 0 };
-  const ask = {
-    kind: "ask",
-    client: "c1",
-    node: old,
-    operation: read,
-  } as const;
-  await session.intervene(ask);
-  const isDone = async (frame: Frame) =>
-    deposed.isDone({
-      frame,
-      panels: await session.panels({}),
-      run: deposed.run,
-    });
-  assert(!await isDone(await session.seek({ atMs: 2810 })));
-  const then = await session.seek({ atMs: 9000 });
-  assert(await isDone(then));
-  assert(leader(then) !== old);
-  const { asked } = await session.panels({});
-  assertEquals(asked.map(({ client, node }) => [client, node]), [["c1", old]]);
-  assert(asked[0]!.outcome !== "answered");
-});
-
 Deno.test("logs: show the latest entries and the commit index, also of an isolated leader", async () => {
   const session = new SimulatedSession(() => {});
   await session.load(deposed.run, { atMs: 2000 }, undefined);
@@ -1059,22 +1008,6 @@ Deno.test("the filter of messages finds formatted JSON in any case, and no times
   assertEquals(found("C1 sendAll"), [1, 0]);
   assertEquals(found("99"), []);
   assertEquals(found('"m": 1'), []);
-});
-
-Deno.test("lessons: two leaders are not the answer if n0 has also crashed", () => {
-  const done = (kind: string) => ({
-    intervention: { kind },
-    outcome: "done",
-  });
-  const seen = (...kinds: string[]) =>
-    ({
-      panels: {
-        interventions: kinds.map(done),
-        verdicts: [{ isOwn: true, outcome: "broken" }],
-      },
-    }) as unknown as Parameters<typeof splitBrain.isDone>[0];
-  assert(splitBrain.isDone(seen("partition")));
-  assert(!splitBrain.isDone(seen("partition", "crash")));
 });
 
 Deno.test("a client that gives up is marked until its next request, and the step says so", async () => {

@@ -31,6 +31,10 @@ export interface RpcStartEvent {
   e: "rpc";
   node: string;
   id: number;
+  /** The timeout, which a simulation states if it exceeds five minutes. */
+  timeoutMs?: number;
+  /** Whether the RPC has an `AbortSignal`. Present only with `timeoutMs`. */
+  hasSignal?: boolean;
 }
 
 /** A node stopped waiting for the reply to an RPC. */

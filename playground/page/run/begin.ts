@@ -9,6 +9,7 @@ import {
   filter,
   frame,
   interventions,
+  leftOut,
   panels,
   playing,
   recipe,
@@ -29,6 +30,7 @@ export async function begin(
   recipe.value = withoutInterventions(next);
   settings.value = recipe.value;
   interventions.value = [];
+  leftOut.value = [];
   undoStack.value = [];
   selected.value = undefined;
   details.value = undefined;

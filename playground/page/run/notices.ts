@@ -1,6 +1,7 @@
 /** The notices about errors in the user's code, violations, and the end of a run. */
 import type { Failure } from "../../failure.ts";
 import type { Frame } from "../../frame.ts";
+import type { Linked } from "../../linked.ts";
 import { activeUntil } from "../../runs.ts";
 import {
   codeError,
@@ -11,6 +12,13 @@ import {
   violationNotice,
   violations,
 } from "../model.ts";
+import { findShortfall, qualifyPass } from "../verdict.ts";
+
+const LEAK_ADVICE: readonly Linked[] = [
+  "Give each request a timeout of a few seconds. See ",
+  { lesson: "leak" },
+  ".",
+];
 
 /** The notice about the latest error in the user's code. */
 let codeNotice: Notice | undefined;
@@ -44,20 +52,38 @@ export function showViolationHere(): void {
  * Returns the notice for the end of the run. Its `ended` flag offers to extend
  * the run.
  */
-export function endNotice({ nowMs }: Frame): Notice {
+export function endNotice(last: Frame): Notice {
   const [first] = violations.value;
-  if (first === undefined) {
-    return { tone: "good", text: "Finished: all checks passed.", ended: true };
-  }
+  if (first === undefined) return { ...judgeEnd(last), ended: true };
   const { said, details, event: violation, atMs } = first;
   const broken = { tone: "bad", violation, details } as const;
   const untilMs = activeUntil(recipe.value.options);
   // The violation ended the run early, so an extended run would end there too.
-  if (nowMs < untilMs) {
+  if (last.nowMs < untilMs) {
     return { ...broken, text: `This error ends the run. ${said}` };
   }
   // Don't offer to extend past a violation of the final checks, because the
   // extension would make that violation disappear.
   const ended = atMs < untilMs;
   return { ...broken, text: `Finished. ${said}`, ended };
+}
+
+/** Returns the notice for the end of a run without violations. */
+function judgeEnd(last: Frame): Notice {
+  const shortfall = findShortfall(last);
+  if (shortfall === undefined) {
+    return {
+      tone: "good",
+      text: `Finished: all checks passed${qualifyPass()}`,
+    };
+  }
+  const text = `Finished. ${shortfall.text}`;
+  switch (shortfall.kind) {
+    case "code":
+      return { tone: "bad", text };
+    case "doubt":
+      return { tone: "plain", text };
+    case "leak":
+      return { tone: "bad", text, details: LEAK_ADVICE };
+  }
 }

@@ -1,6 +1,6 @@
 /** Tells the worker which data the open tab of the side panel needs. */
 import type { PanelQuery } from "../../panels.ts";
-import { diagramClients, diagramWidth, filter, tab } from "../model.ts";
+import { diagramClients, diagramWidth, filter, lesson, tab } from "../model.ts";
 
 /** The number of events in the diagram. */
 const DIAGRAM_EVENTS = 120;
@@ -15,6 +15,7 @@ export function createPanelQuery(): PanelQuery {
     log: tab.value === "log" || tab.value === "code",
     logs: tab.value === "logs",
     chart: tab.value === "nodes",
+    made: lesson.value !== undefined,
   };
   if (tab.value === "diagram") {
     query.drawing = {

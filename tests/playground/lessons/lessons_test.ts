@@ -1,19 +1,15 @@
-/** The controls of the lessons, and when each is done. */
+/** The texts and the controls of the lessons. `tasks_test.ts` checks when each is done. */
 import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
-import { type Intervention } from "../../../lib/testing/sim/mod.ts";
 import type { Frame, NodeView } from "../../../playground/frame.ts";
 import { shortHash } from "../../../playground/hash.ts";
-import {
-  type LessonState,
-  newClientId,
-} from "../../../playground/lessons/lesson.ts";
+import { newClientId } from "../../../playground/lessons/lesson.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import {
   findLessonOfRun,
   lessonAppliesTo,
 } from "../../../playground/lessons/of_run.ts";
-import { countsOf } from "../../../playground/worker/node_view.ts";
+import { extendRun } from "../../../playground/worker/extended.ts";
 import { canonical } from "../../../lib/util/canonical.ts";
 import {
   cutsBetween,
@@ -29,31 +25,14 @@ const controls = (id: string) =>
   lesson(id).task.filter((part) => typeof part !== "string");
 const act = (id: string, frame: Partial<Frame>, index = 0) =>
   controls(id)[index]!.act(sampleFrame(frame));
-const counted = (counts: object): Partial<NodeView> => ({
-  counts: { ...countsOf(undefined), ...counts },
-});
 const showing = (...texts: string[]) =>
   sampleNodes(...texts.map((shown) => ({ shown })));
-const FAILED = {
-  verdicts: [{ name: "", text: "", said: "", isOwn: true, outcome: "broken" }],
-} as const;
 const LEADER = { role: "leader", term: 1 };
 
-/** @param kinds The kinds of the interventions that the user has made, at 100 ms. */
-function isDone(
-  id: string,
-  kinds: string[],
-  frame: Partial<Frame>,
-  panels: Partial<LessonState["panels"]> = {},
-) {
-  const interventions = kinds.map((kind) => ({
-    intervention: { kind, atMs: 100 } as Intervention,
-    outcome: "done" as const,
-  }));
+function isDone(id: string, frame: Partial<Frame>) {
   return lesson(id).isDone({
     frame: sampleFrame(frame),
-    panels: samplePanels({ interventions, ...panels }),
-    run: lesson(id).run,
+    panels: samplePanels(),
   });
 }
 
@@ -69,7 +48,7 @@ Deno.test("lessons: their runs stay the same, because links and texts depend on 
   );
   assertEquals(summaries, [
     "lost-rpc czn8o2 1150 0.25",
-    "leak 14fn03l 1500 1",
+    "leak d0mgsj 1500 1",
     "wall-clock 155vmrb 680 0.25 1300",
     "late-duplicate ntmyna 1600 0.25",
     "false-timeouts hvf4eu 750 0.25",
@@ -107,6 +86,9 @@ Deno.test("lessons: each has three answers, of which this one is right", () => {
 Deno.test("lessons: a run belongs to a lesson with its first or its better code, but the text may need the first", () => {
   for (const own of LESSONS) {
     assertEquals(findLessonOfRun({ ...own.run }), own);
+    assertEquals(findLessonOfRun(extendRun(own.run, 700_000)), own);
+    const shorter = { ...own.run.options, durationMs: 1000 };
+    assertEquals(findLessonOfRun({ ...own.run, options: shorter }), undefined);
     assertEquals(lessonAppliesTo(own, own.run), true);
     if (own.better) {
       assertEquals(findLessonOfRun({ ...own.run, source: own.better }), own);
@@ -167,60 +149,24 @@ Deno.test("lessons: the wall clock jumps only while a request of n0 is in flight
   );
 });
 
-for (
-  const [id, kind, before, after] of [
-    ["lost-rpc", "drop", [{}], [{}, counted({ reaped: 1 })]],
-    ["late-duplicate", "delay", [counted({ reaped: 1 })], [
-      counted({ late: 1 }),
-    ]],
-    ["false-timeouts", "slow", [counted({ late: 2 })], [
-      counted({ late: 2 }),
-      counted({ late: 1 }),
-    ]],
-    ["wall-clock", "clock", [{}], [{}, { alert: true }]],
-    ["retries", "drop", [{}], [{ alert: true }]],
-    ...["crash", "partition", "cut", "pause"].map((kind) =>
-      ["election", kind, [LEADER], [LEADER, { ...LEADER, term: 2 }]] as const
-    ),
-  ] as const
-) {
-  Deno.test(`lessons: ${id} is done once a ${kind} has had its effect`, () => {
-    const nodes = sampleNodes(...after);
-    const pending = [{
-      intervention: { kind } as Intervention,
-      outcome: "to come" as const,
-    }];
-    assertEquals([
-      isDone(id, ["send", kind], { nodes }),
-      isDone(id, [kind], { nodes: sampleNodes(...before) }),
-      isDone(id, ["send"], { nodes }),
-      isDone(id, [], { nodes }, { interventions: pending }),
-    ], [true, false, false, false]);
-  });
-}
-
-Deno.test("lessons: the leak shows once n0 has over 40 requests, and the others under 20", () => {
+Deno.test("lessons: the leak shows once it is certain, n0 has over 40 requests, and the others under 20", () => {
+  const leak = { nodes: ["n0"], isCertain: true, said: "" };
   const nodes = (...counts: number[]) => ({
+    leak,
     nodes: sampleNodes(...counts.map((pending) => ({ pending }))),
   });
+  const frames = [
+    nodes(41, 19, 19),
+    nodes(40, 0, 0),
+    nodes(41, 0, 20),
+    nodes(),
+    { ...nodes(41), leak: undefined },
+    { ...nodes(41), leak: { ...leak, isCertain: false } },
+  ];
   assertEquals(
-    [nodes(41, 19, 19), nodes(40, 0, 0), nodes(41, 0, 20), nodes()].map((
-      frame,
-    ) => isDone("leak", [], frame)),
-    [true, false, false, false],
+    frames.map((frame) => isDone("leak", frame)),
+    [true, false, false, false, false, false],
   );
-  assertEquals(lesson("leak").mistake!(sampleFrame(nodes(41))), {
-    nodes: ["n0"],
-    text: "n0 leaks: it keeps 41 requests in memory, and no reply will come.",
-  });
-});
-
-Deno.test("lessons: n0 doesn't leak while it has no more requests than a node that reaps", () => {
-  const leaksWith = (pending: number) =>
-    lesson("leak").mistake!(
-      sampleFrame({ nodes: sampleNodes({ pending }) }),
-    ) !== undefined;
-  assertEquals([0, 11, 12].map(leaksWith), [false, false, true]);
 });
 
 Deno.test("lessons: an update is lost if two nodes have added more than 0 to the same number", () => {
@@ -232,13 +178,13 @@ Deno.test("lessons: an update is lost if two nodes have added more than 0 to the
   });
   assertEquals(
     [nodes, showing("3 + 0 = 3", "3 + 1 = 4", "")].map((nodes) =>
-      isDone("lost-updates", [], { nodes })
+      isDone("lost-updates", { nodes })
     ),
     [true, false],
   );
 });
 
-Deno.test("lessons: gossip reconnects n0 once it lacks news, and is done a second later if all agree", () => {
+Deno.test("lessons: gossip reconnects n0 once it is cut off and lacks news", () => {
   const behind = showing("has news #0", "has news #0–2", "has news #0, #2");
   const cuts = cutsBetween("n0", "n1", "n2");
   assertEquals(act("gossip", { nodes: behind }), {
@@ -253,32 +199,17 @@ Deno.test("lessons: gossip reconnects n0 once it lacks news, and is done a secon
     act("gossip", { nodes: behind }, 1),
     controls("gossip")[1]!.isAwaited,
   ], [undefined, true]);
-  const agreed = {
-    nodes: showing("has news #0–2", "has news #0, #1, #2"),
-    nowMs: 1101,
-  };
-  assertEquals([
-    isDone("gossip", ["partition"], agreed),
-    isDone("gossip", ["mend"], agreed),
-    isDone("gossip", ["crash"], agreed),
-  ], [true, true, false]);
-  for (const other of [{ nowMs: 1100 }, { cuts }, { nodes: behind }]) {
-    assertEquals(isDone("gossip", ["mend"], { ...agreed, ...other }), false);
-  }
+  const otherCuts = cutsBetween("n2", "n0", "n1");
+  assertEquals(act("gossip", { nodes: behind, cuts: otherCuts }, 1), undefined);
 });
 
-Deno.test("lessons: a stale read needs a failed check of the workload, and marks its first two nodes", () => {
-  const [verdict] = FAILED.verdicts;
-  const others = {
-    verdicts: [{ ...verdict, isOwn: false }, {
-      ...verdict,
-      outcome: "holds" as const,
-    }],
-  };
-  assertEquals([
-    isDone("stale-reads", [], {}, FAILED),
-    isDone("stale-reads", [], {}, others),
-  ], [true, false]);
+Deno.test("lessons: a stale read needs a failed check of linearizability, and marks its first two nodes", () => {
+  assertEquals(
+    ["linearizable", "progress"].map((check) =>
+      isDone("stale-reads", { broken: [sampleBroken(5, { check })] })
+    ),
+    [true, false],
+  );
   const broken = [sampleBroken(5, { nodes: ["n2", "n0", "n1"] })];
   assertEquals(lesson("stale-reads").mistake!(sampleFrame({ broken })), {
     nodes: ["n2", "n0"],
@@ -302,13 +233,6 @@ Deno.test("lessons: n0 is cut off once all know of its first two numbers, and bo
       { waitingClients: [{ id: "c1", node: "n0", sinceMs: 0, isLost: false }] },
     ]
   ) assertEquals(act("split-brain", { ...ready, ...other }), undefined);
-  assertEquals(
-    [["cut"], ["partition"], []].map((kinds) =>
-      isDone("split-brain", kinds, {}, FAILED)
-    ),
-    [true, true, false],
-  );
-  assertEquals(isDone("split-brain", ["cut"], {}), false);
   const frame = sampleFrame({
     broken: [sampleBroken(5)],
     nodes: sampleNodes(LEADER, LEADER, {}),
@@ -343,7 +267,7 @@ Deno.test("lessons: the leader is crashed once all have seen it, unless that has
   ], [false, false, true, true]);
 });
 
-Deno.test("lessons: a new client asks the node that is cut off, and must get no value", () => {
+Deno.test("lessons: a new client asks the node that is cut off", () => {
   const frame = {
     nodes: sampleNodes({}, LEADER, {}),
     nowMs: 400,
@@ -362,25 +286,6 @@ Deno.test("lessons: a new client asks the node that is cut off, and must get no 
     operation: { f: "read", key: 0 },
   });
   assertEquals(newClientId({ clients: [] }), "c1");
-  const read = {
-    number: 0,
-    client: "c1",
-    node: "n1",
-    f: "read",
-    askedMs: 0,
-    isPassedOn: false,
-    outcome: "failed",
-    text: "",
-  } as const;
-  const variants = [{}, { outcome: "unanswered" }, { outcome: "waits" }, {
-    f: "write",
-  }, { node: "n3" }] as const;
-  assertEquals(
-    variants.map((other) =>
-      isDone("deposed", [], { cuts }, { asked: [{ ...read, ...other }] })
-    ),
-    [true, true, false, false, false],
-  );
 });
 
 Deno.test("lessons: their texts are whole sentences, and their titles and answers are phrases", () => {

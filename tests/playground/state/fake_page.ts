@@ -90,6 +90,14 @@ export class FakePage extends FakeBrowser {
       ...run,
       options: { ...run.options, durationMs },
     }),
+    repeated: ({ run }) => ({
+      interventions: run.options.interventions!.map((change) =>
+        "message" in change
+          ? { ...change, message: change.message + 1 }
+          : change
+      ),
+      leftOut: [],
+    }),
     advance: (atMs) => this.#goTo({ atMs: Math.min(atMs, this.#nowMs + 1000) }),
     seek: (to) => this.#goTo(to),
     step: () => this.#goTo({ step: this.#nowMs + 1 }),

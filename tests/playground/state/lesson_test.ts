@@ -135,9 +135,10 @@ for (
   });
 }
 
-Deno.test("lesson: its mistake is marked once it is done or closed, like the nodes' own alerts", async () => {
+Deno.test("lesson: a leak is marked once it is done, closed or edited, like the nodes' own alerts", async () => {
   await using page = new FakePage();
   page.frame.nodes = sampleNodes({ pending: 50 }, { alert: true }, {});
+  page.frame.leak = { nodes: ["n0"], isCertain: true, said: "" };
   const warned = () => lessons.warnings.value.map(({ id }) => id);
   await lessons.beginLesson(leak);
   assertEquals(warned(), ["n1"]);
@@ -145,8 +146,9 @@ Deno.test("lesson: its mistake is marked once it is done or closed, like the nod
   assertEquals(warned(), ["n0", "n1"]);
   lessons.showLesson(undefined);
   assertEquals(warned(), ["n0", "n1"]);
-  await run.begin(ECHO);
-  assertEquals([warned(), lessons.runsBetter.value], [["n1"], false]);
+  lessons.showLesson(leak);
+  await run.begin({ ...leak.run, source: `${leak.run.source}// edited` });
+  assertEquals([warned(), lessons.runsBetter.value], [["n0", "n1"], false]);
 });
 
 Deno.test("lesson: once it is closed, its better code isn't searched for the mistake", async () => {

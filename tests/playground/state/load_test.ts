@@ -231,6 +231,7 @@ Deno.test("panels: the worker only computes the open tab", async () => {
     log: false,
     logs: false,
     chart: false,
+    made: false,
     mayBeLong: false,
   };
   for (

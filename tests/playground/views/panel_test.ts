@@ -123,7 +123,7 @@ Deno.test("result: warns when Raft has no majority, and lists each check once", 
     verdict("linearizable", "unknown"),
     verdict("other", "holds"),
     verdict("other", "holds"),
-    verdict("leaks", "holds", false),
+    verdict("bounded", "holds", false),
   ];
   await using page = await RenderedPage.open({
     run: RAFT_DEMO,
@@ -137,8 +137,9 @@ Deno.test("result: warns when Raft has no majority, and lists each check once", 
     "?linearizable: each read gets the latest value: not decided at this time",
     "✓other: text of other",
     "✓other: text of other",
+    "✓leaks: no node waits for minutes for a lost reply",
     "1 check of Gyre itself",
-    "✓leaks: text of leaks",
+    "✓bounded: text of bounded",
     "[Trace hash]deno task sim --replay LINK prints the same hash.",
   ]);
   await page.click("Trace hash");
@@ -150,7 +151,11 @@ Deno.test("result: warns when Raft has no majority, and lists each check once", 
   assertEquals([
     page.lines(".result > details > .verdicts"),
     page.lines("[data-testid=hash]"),
-  ], [["✗set: text of set", "✗set: text of set"], []]);
+  ], [[
+    "✗set: text of set",
+    "✗set: text of set",
+    "✓leaks: no node waits for minutes for a lost reply",
+  ], []]);
 });
 
 Deno.test("overview: the table has the counters that say something, and changes groups", async () => {
@@ -651,7 +656,7 @@ Deno.test("log: marks Gyre's own lines", async () => {
   ], ["info own", "info"]]);
 });
 
-Deno.test("Raft's rules: changing them repeats the run without the changes to single messages", async () => {
+Deno.test("Raft's rules: changing them repeats the run with the same changes", async () => {
   const interventions = [{ kind: "drop", message: 1, atMs: 1 }, {
     kind: "crash",
     node: "n0",
@@ -677,13 +682,13 @@ Deno.test("Raft's rules: changing them repeats the run without the changes to si
   };
   assertEquals(await toggle(), [
     true,
-    [{ kind: "crash", node: "n0", atMs: 2 }],
+    [{ ...interventions[0], message: 2 }, interventions[1]],
     { atMs: 100 },
     "key-value requests, 5 nodes, the paper’s elections: Gyre’s own code",
   ]);
   assertEquals(await toggle(), [
     undefined,
-    [{ kind: "crash", node: "n0", atMs: 2 }],
+    [{ ...interventions[0], message: 2 }, interventions[1]],
     { atMs: 100 },
     "key-value requests, 5 nodes: Gyre’s own code",
   ]);
@@ -776,8 +781,9 @@ Deno.test("result: each outcome has a name for screen readers, and each built-in
     "✓counter: in the end, each node has the right sum",
     "✓unique-ids: no id is handed out twice",
     "✓echo: each reply repeats its request",
+    "✓leaks: no node waits for minutes for a lost reply",
   ]);
-  assertEquals(page.attributes(".sign", "aria-label").slice(-3), [
+  assertEquals(page.attributes(".sign", "aria-label").slice(4, 7), [
     "passes so far",
     "not decided yet",
     "failed",

@@ -7,23 +7,35 @@ import { lessons, model } from "../state/fake_page.ts";
 import { RenderedPage } from "./rendered_page.ts";
 
 const LEAKING = sampleNodes({ pending: 26 }, { pending: 10 }, { pending: 10 });
-const LEAK =
-  "! n0 leaks: it keeps 26 requests in memory, and no reply will come.";
+const LEAK = { nodes: ["n0"], isCertain: true, said: "n0 leaks" };
 
 function openStartPage(): Promise<RenderedPage> {
-  return RenderedPage.open({ run: leak.run, frame: { nodes: LEAKING } });
+  const frame = { nodes: LEAKING, leak: LEAK };
+  return RenderedPage.open({ run: leak.run, frame });
 }
 
 Deno.test("start page: it explains the reaper until the user changes the run", async () => {
   await using page = await openStartPage();
   assertEquals(
     page.text(".story"),
-    "Three nodes ask a server that doesn’t exist. n1 and n2 reap their callbacks after 1.5 s, while n0 leaks them. [Take the first lesson] · [Watch Raft elect a leader]",
+    "Three nodes ask a server that doesn’t exist. n1 and n2 reap their callbacks after 1.5 s. n0 leaks them, because it waits an hour for each reply. [Open the lesson on leaks] · [Take the first lesson] · [Watch Raft elect a leader]",
   );
   assertStringIncludes(page.text(".about"), "reaper removes the callback");
   model.interventions.value = [{ kind: "crash", node: "n0", atMs: 1 }];
   await page.update();
   assert(!page.text(".story").includes("leaks"));
+});
+
+Deno.test("start page: it leads to the lesson on leaks, and offers that only once", async () => {
+  await using page = await openStartPage();
+  lessons.lessonsDone.value = new Set(["lost-rpc"]);
+  await page.update();
+  assertStringIncludes(
+    page.text(".story"),
+    "[Open the lesson on leaks] · [Watch",
+  );
+  await page.click("Open the lesson on leaks");
+  assertEquals(model.lesson.value, leak);
 });
 
 Deno.test("start page: it leads to the Raft demo, which plays slowly, and Back returns", async () => {
@@ -47,18 +59,18 @@ Deno.test("start page: a new run has requests, although the start page has none"
 
 Deno.test("result: a leak is never a pass, and its lesson names it only once it is done", async () => {
   await using page = await openStartPage();
-  const warning = () => page.text(".result.warning > p");
-  assertEquals(warning(), LEAK);
+  assertEquals(page.text(".result.broken > p"), "✗ n0 leaks.");
   lessons.showLesson(leak);
   await page.update();
   assertEquals(
-    warning(),
+    page.text(".result.warning > p"),
     "! Something is going wrong. The lesson shows what it is.",
   );
   assertEquals(page.lines(".about"), []);
   lessons.doneMs.value = 1;
   await page.show({ ended: true });
-  assertEquals(warning(), LEAK);
+  assertEquals(page.text(".result.broken > p"), "✗ n0 leaks.");
+  assertEquals(page.lines(".verdicts .broken"), ["✗leaks: n0 leaks"]);
 });
 
 Deno.test("network: the box of a receiver says if it doesn't exist", async () => {

@@ -129,6 +129,12 @@ export interface ObserverOptions {
  */
 const INPUT_CHECK_MS = 48;
 
+/**
+ * The trace states an RPC's timeout if it is longer than this, in ms. The
+ * playground's check for leaks follows those RPCs.
+ */
+const LONG_TIMEOUT_MS = 300_000;
+
 /** Stands in for the handler if the work is a callback or a timer's function. */
 const NO_HANDLER: HandlerCall = { onValue() {}, owesReply: () => false };
 
@@ -308,7 +314,8 @@ export class ProcessObserver implements NodeObserver {
       if (isTraced) return;
       isTraced = true;
       this.#world.onRpcSent();
-      this.#world.trace("rpc", `"node":"${process.id}","id":${id}`);
+      const wait = describeLongWait(timeoutMs, signal);
+      this.#world.trace("rpc", `"node":"${process.id}","id":${id}${wait}`);
     };
     return {
       onSent: traceStart,
@@ -458,6 +465,15 @@ export class ProcessObserver implements NodeObserver {
   #reportViolation(invariant: Invariant, text: string): void {
     this.#world.reportViolation(invariant, text, this.#process.id);
   }
+}
+
+/** Returns the further fields of an "rpc" event. Most RPCs have none. */
+function describeLongWait(
+  timeoutMs: number,
+  signal: AbortSignal | undefined,
+): string {
+  if (timeoutMs <= LONG_TIMEOUT_MS) return "";
+  return `,"timeoutMs":${timeoutMs},"hasSignal":${signal !== undefined}`;
 }
 
 function snapshotPendingRpc(rpc: ObservedRpc, nowMs: number): PendingCallback {
