@@ -372,7 +372,7 @@ function challengesHelp(): string {
 function describeLimits(
   { messagesPerOperation, medianLatencyMs, maximumLatencyMs }: Limits,
 ): string {
-  return `limits: ${messagesPerOperation} messages per operation, median latency ${medianLatencyMs} ms, maximum ${maximumLatencyMs} ms`;
+  return `limits: ${messagesPerOperation} messages per operation, median stable latency ${medianLatencyMs} ms, maximum ${maximumLatencyMs} ms`;
 }
 
 const CALLBACKS_DEFAULTS = WORKLOADS["callbacks"]?.defaults?.join(" ");

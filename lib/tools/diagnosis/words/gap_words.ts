@@ -22,8 +22,8 @@ const GAP_TEXTS: Readonly<Record<SimpleGapKind, string>> = {
 /** The name of each figure. */
 export const FIGURE_NAMES: Readonly<Record<keyof Limits, string>> = {
   messagesPerOperation: "messages per operation",
-  medianLatencyMs: "median latency",
-  maximumLatencyMs: "maximum latency",
+  medianLatencyMs: "median stable latency",
+  maximumLatencyMs: "maximum stable latency",
 };
 
 /** Describes a gap in a few words. */

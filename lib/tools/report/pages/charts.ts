@@ -35,8 +35,9 @@ const COLOURS: Readonly<Record<OperationStatus, string>> = {
   info: "var(--bad)",
 };
 
+const LATENCY_TITLE = "Latency of requests";
 const LATENCY_KEY =
-  `<p>Each point is a request: <b style="color:${COLOURS.ok}">successful</b>,
+  `<p>Each point is the time until a request's reply: <b style="color:${COLOURS.ok}">successful</b>,
 <b style="color:${COLOURS.fail}">refused</b> or
 <b style="color:${COLOURS.info}">without a known result</b>.
 The time of faults is grey.</p>`;
@@ -48,9 +49,9 @@ export function drawCharts(result: Charted): Record<string, Html> {
   const requests = result.history.filter(({ final }) => !final);
   if (requests.length < MIN_POINTS) return {};
   const latency = new Html(`${LATENCY_KEY}\n${latencyChart(result, requests)}`);
-  if (result.loadMs < MIN_SECONDS * 1000) return { "Latency": latency };
+  if (result.loadMs < MIN_SECONDS * 1000) return { [LATENCY_TITLE]: latency };
   const throughput = new Html(throughputChart(result, requests));
-  return { "Latency": latency, "Throughput": throughput };
+  return { [LATENCY_TITLE]: latency, "Throughput": throughput };
 }
 
 /**

@@ -10,7 +10,12 @@ import {
   type Summary,
 } from "../../diagnosis/analysis/summary.ts";
 import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
-import { FIGURES, figureText, missText } from "../text/limits_table.ts";
+import {
+  FIGURES,
+  figureText,
+  missText,
+  STABLE_LATENCY,
+} from "../text/limits_table.ts";
 import { differenceLines, figureLines } from "../text/traffic_lines.ts";
 import { pane, preformatted } from "./first_screen.ts";
 
@@ -30,17 +35,25 @@ export function figuresPane(run: Measured): Html {
     : "";
   const rows = [figureRows(run), countRows(run)];
   const reasons = explainMisses(run);
+  const hasLatencies = run.figures.stableLatenciesMs && !isShortRun(run);
+  const definition = hasLatencies
+    ? markup`<p class="soft">${STABLE_LATENCY}</p>`
+    : "";
   return pane(
     "figures",
     markup`<h2>Figures</h2>${remark}`,
-    markup`<table><tr><th></th><th class="number">this run</th>${limitHeadings}</tr>${rows}</table>${reasons}`,
+    markup`<table><tr><th></th><th class="number">this run</th>${limitHeadings}</tr>${rows}</table>${reasons}${definition}`,
   );
 }
 
-function figureRows({ figures, limits, traffic }: Measured): Content {
-  const isShortRun = traffic !== undefined && traffic.operations === undefined;
-  // The few requests of a short run make these figures meaningless.
-  if (isShortRun) return [];
+/** Whether a run has so few requests that its latencies and its messages per operation mean nothing. */
+function isShortRun({ traffic }: Measured): boolean {
+  return traffic !== undefined && traffic.operations === undefined;
+}
+
+function figureRows(run: Measured): Content {
+  if (isShortRun(run)) return [];
+  const { figures, limits } = run;
   const values = limitedFigures(figures);
   return FIGURES.map((figure) => {
     const limit = limits.find((checked) => checked.figure === figure);

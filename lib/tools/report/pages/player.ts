@@ -41,7 +41,7 @@ export function playerPart(
   const leftOut = recording.range ? ` ${describeCut(recording.range)}` : "";
   const total = formatThousands(diagnosis.counts.internal);
   return `<p>The nodes exchanged ${total} messages with each other and with services.
-Press Play to watch them, and the clients' requests and replies. Without latency, a message is shown for 40 ms.${leftOut}</p>
+Press Play to watch them, and the clients' requests and replies. Even the fastest message is shown for 40 ms.${leftOut}</p>
 <iframe id="player" title="Player" data-start-ms="${startMs}"></iframe>
 <script type="text/plain" id="player-page">${page}</script>
 <script type="text/plain" id="recording">${data}</script>`;

@@ -18,7 +18,7 @@ import {
   type StoredResults,
 } from "../store/results.ts";
 import type { StoredRun } from "../store/store.ts";
-import { FIGURES, figureText } from "../text/limits_table.ts";
+import { FIGURES, figureText, STABLE_LATENCY } from "../text/limits_table.ts";
 import { describeServiceFault } from "../text/service_fault.ts";
 import { LOGO, page } from "./page.ts";
 import { describeRun } from "./run_facts.ts";
@@ -59,7 +59,8 @@ export function runsPage(runs: readonly ListedRun[]): string {
   const rows = runs.map(safeRunRow);
   return storePage(
     "Stored runs",
-    markup`<table><thead><tr>${headings}<th></th></tr></thead>\n${rows}</table>`,
+    markup`<table><thead><tr>${headings}<th></th></tr></thead>\n${rows}</table>
+<p class="soft">${STABLE_LATENCY}</p>`,
   );
 }
 

@@ -29,7 +29,7 @@ import {
 } from "../text/traffic_lines.ts";
 
 const PARTIAL_LATENCIES =
-  "These latencies count only successful reads. They don't show that all nodes got the messages.";
+  "These stable latencies count only successful reads. They don't show that all nodes got the messages.";
 
 /** Returns the opening lines of a run's verdict. */
 export function listOpeningLines(run: Diagnosed): Statement[] {

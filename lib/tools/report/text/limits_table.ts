@@ -23,6 +23,10 @@ export const FIGURES: readonly (keyof Limits)[] = [
   "maximumLatencyMs",
 ];
 
+/** Tells the figures apart from the latency of requests, which a report's chart shows. */
+export const STABLE_LATENCY =
+  "Stable latency is the time until a value appears in the reads of all nodes, not the time until a reply.";
+
 /** Formats a figure, such as "12.5" or "1,097 ms". A missing figure is "-". */
 export function figureText(
   figure: keyof Limits,

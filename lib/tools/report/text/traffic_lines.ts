@@ -73,12 +73,12 @@ export function differenceLines(
   // Latencies are rounded to whole ms.
   if (maximum !== undefined && maximum > slowest.totalMs + 1) {
     return [
-      "The maximum latency is longer than that: a read lacked a value that had reached its node.",
+      "The maximum stable latency is longer than that: a read lacked a value that had reached its node.",
     ];
   }
   if (isMuchShorter(median, typical) || isMuchShorter(maximum, slowest)) {
     return [
-      "A latency can be shorter than a value's time: it runs from when a client knows of the value to the last read that lacks it.",
+      "A stable latency can be shorter than a value's time: it runs from when a client knows of the value to the last read that lacks it.",
     ];
   }
   return [];

@@ -110,8 +110,8 @@ Deno.test("a missed limit is shown beside the last run", () => {
   assertEquals(rest, [
     "                          this run   last run   limit",
     "  messages per operation      53.5       61.0      30   too many",
-    "  median latency            394 ms   1,097 ms     400",
-    "  maximum latency           394 ms   1,097 ms     600",
+    "  median stable latency     394 ms   1,097 ms     400",
+    "  maximum stable latency    394 ms   1,097 ms     600",
     "Only the messages until 0.00 s were kept and analysed.",
     "4 requests, 53.5 messages each, 1.0 s.",
     "This run differs from the official challenge in --node-count.",

@@ -192,7 +192,7 @@ Deno.test("verdict: a valid run that did not pass says why", () => {
     }),
     [
       "failed: over a limit",
-      "the run is valid, but misses the limit on median latency",
+      "the run is valid, but misses the limit on median stable latency",
     ],
   );
   assertEquals(wordsWith({ undecided: true }), [

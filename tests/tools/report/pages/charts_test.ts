@@ -5,8 +5,11 @@ import type { TrafficFigures } from "../../../../lib/tools/diagnosis/analysis/tr
 import { drawCharts } from "../../../../lib/tools/report/pages/charts.ts";
 import { figuresPane } from "../../../../lib/tools/report/pages/figures_pane.ts";
 import { trafficParts } from "../../../../lib/tools/report/pages/traffic_part.ts";
+import { STABLE_LATENCY } from "../../../../lib/tools/report/text/limits_table.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
 import { markup } from "../../../../lib/util/html.ts";
+
+const LATENCY = "Latency of requests";
 
 const request = (invokedAt: number, ms: number, fields = {}) => (
   {
@@ -33,12 +36,12 @@ Deno.test("charts: they need ten requests before the final ones, and throughput 
     Object.keys(charts([...quick(9), request(0, 1, { final: true })])),
     [],
   );
-  assertEquals(Object.keys(charts(quick(10), 1999)), ["Latency"]);
-  assertEquals(Object.keys(charts(quick(10))), ["Latency", "Throughput"]);
+  assertEquals(Object.keys(charts(quick(10), 1999)), [LATENCY]);
+  assertEquals(Object.keys(charts(quick(10))), [LATENCY, "Throughput"]);
 });
 
 Deno.test("charts: latencies have a logarithmic scale, and the colour of their outcome", () => {
-  const { Latency } = charts([
+  const { [LATENCY]: Latency } = charts([
     request(-5, 0),
     request(1000, 10, { status: "fail" }),
     request(9000, Infinity, { status: "info" }),
@@ -62,7 +65,7 @@ Deno.test("charts: latencies have a logarithmic scale, and the colour of their o
 });
 
 Deno.test("charts: a long test has at most 5000 points", () => {
-  assertEquals(tags(charts(quick(5001))["Latency"], "circle").length, 2501);
+  assertEquals(tags(charts(quick(5001))[LATENCY], "circle").length, 2501);
 });
 
 Deno.test("charts: throughput counts each second's successes, in front of the faults", () => {
@@ -161,12 +164,24 @@ Deno.test("figures: each limit has a gauge and a verdict, and a miss has its rea
   assertEquals(html.split(/(?=<tr>)/).slice(1, 6), [
     '<tr><th></th><th class="number">this run</th><th class="number">limit</th><th></th></tr>',
     '<tr><td>messages per operation</td><td class="number"><b>2.5</b></td><td class="number">1.0</td><td class="invalid"><span class="gauge" style="--value:100%;--limit:70%"></span> too many</td></tr>',
-    '<tr><td>median latency</td><td class="number"><b>-</b></td><td class="number">200 ms</td><td class="valid"><span class="gauge" style="--value:35%;--limit:70%"></span> met</td></tr>',
-    '<tr><td>maximum latency</td><td class="number"><b>-</b></td><td class="number">300 ms</td><td class="unknown"><span class="gauge" style="--value:0%;--limit:70%"></span> not judged</td></tr>',
+    '<tr><td>median stable latency</td><td class="number"><b>-</b></td><td class="number">200 ms</td><td class="valid"><span class="gauge" style="--value:35%;--limit:70%"></span> met</td></tr>',
+    '<tr><td>maximum stable latency</td><td class="number"><b>-</b></td><td class="number">300 ms</td><td class="unknown"><span class="gauge" style="--value:0%;--limit:70%"></span> not judged</td></tr>',
     '<tr><td>requests</td><td class="number">1,200</td><td colspan="2"></td></tr>',
   ]);
   assertEquals(html.match(/(?<=<pre>)[^,<]*/g), [
     "tell   2.5",
     "The slowest value",
   ]);
+});
+
+Deno.test("figures: stable latency is defined if the table shows it", () => {
+  const figures = { ...FIGURES, stableLatenciesMs: { 0.5: 1, 1: 2 } };
+  const isDefined = (run: object) =>
+    figuresPane({ limits: [], ...run } as unknown as Summary).text
+      .includes(STABLE_LATENCY);
+  assertEquals([
+    isDefined({ figures }),
+    isDefined({ figures: FIGURES }),
+    isDefined({ figures, traffic: { types: [] } }),
+  ], [true, false, false]);
 });

@@ -378,7 +378,7 @@ Deno.test("a pass has its figures beside the limits, and says what it did not ch
   match(html, /class="card verdict valid"[^]*>passed</);
   const [figures, unchecked] = textsOf(html, "section", "card pane");
   assertStringIncludes(figures!, "messages per operation 12.0 30.0 met");
-  assertStringIncludes(figures!, "maximum latency 0 ms 600 ms met");
+  assertStringIncludes(figures!, "maximum stable latency 0 ms 600 ms met");
   match(
     unchecked!,
     /^Not checked rare orders .* partitions and restarts of nodes, .* leaks/,
@@ -428,12 +428,17 @@ Deno.test("the report leaves out charts that would show nothing", async () => {
     const html = await reportOf(testOn(["-w", "echo"], steps, { loadMs }));
     return [
       ...html.matchAll(
-        /<h2>(Latency|Throughput)|"end">([\d.]+ s)<\/text><\/svg>/g,
+        /<h2>(Latency of requests|Throughput)|"end">([\d.]+ s)<\/text><\/svg>/g,
       ),
     ]
       .map(([, title, end]) => title ?? end);
   };
   assertEquals(await charts(2, 3000), []);
-  assertEquals(await charts(20, 40), ["Latency", "0.04 s"]);
-  assertEquals(await charts(20, 3000), ["Latency", "3 s", "Throughput", "3 s"]);
+  assertEquals(await charts(20, 40), ["Latency of requests", "0.04 s"]);
+  assertEquals(await charts(20, 3000), [
+    "Latency of requests",
+    "3 s",
+    "Throughput",
+    "3 s",
+  ]);
 });

@@ -103,15 +103,15 @@ Deno.test("figures: the table of limits explains only the misses", () => {
       "                          this run   last run   limit",
       "  messages per operation    1500.0          -   1,000   too many",
       "    tell     5",
-      "  median latency              9 ms       9 ms   1,000",
-      "  maximum latency                -          -   1,000   not measured",
+      "  median stable latency       9 ms       9 ms   1,000",
+      "  maximum stable latency         -          -   1,000   not measured",
       "Gyre can't find the values in the messages, so it can't follow them.",
       "Only the messages until 2.00 s were kept and analysed.",
     ],
   );
   assertEquals(limitLines([met], measured, []), [
     "                          this run   limit",
-    "  median latency              9 ms   1,000",
+    "  median stable latency       9 ms   1,000",
   ]);
 });
 

@@ -78,7 +78,7 @@ Deno.test("a latency that the messages don't explain is not blamed on them", asy
   });
   match(
     text,
-    /in 20\d ms and 2 hops.*\n.*\nThe maximum latency is longer than that: a read lacked/,
+    /in 20\d ms and 2 hops.*\n.*\nThe maximum stable latency is longer than that: a read lacked/,
   );
 });
 
