@@ -91,12 +91,13 @@ export async function runTest(
   const result = await play(options, machine, store.directory, logs, context)
     .catch((error) => {
       if (!(error instanceof WorkloadError)) throw error;
-      removeStored(store.directory); // without results, the run would look damaged
+      removeStored(store.directory); // without results, the run would look unfinished
       throw Object.assign(error, { seed: options.seed });
     });
   // A watch removes a cancelled run anyway.
   if (round && context.signal.aborted) return NOT_RUN;
   if (graded.triesVirtualTime && result.needsRealTime) {
+    removeStored(store.directory);
     return await runTest(fallBackToRealTime(graded, context), context);
   }
   const durationMs = performance.now() - start;

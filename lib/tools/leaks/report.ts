@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { reopenRun } from "../report/secrets/private_files.ts";
+import { markFinished } from "../report/store/running.ts";
 import { isLineSample, type LineSample } from "./by_line/samples.ts";
 import { type EndedExperiment, leaksPage } from "./page.ts";
 import type { Sample } from "./sample.ts";
@@ -21,6 +22,7 @@ export async function saveLeaks(
   // A result may quote messages with bigints, which `JSON.stringify` rejects.
   const plain: unknown = JSON.parse(stringifyExact(stored));
   write("results.json", [JSON.stringify(plain, undefined, 2)]);
+  markFinished(directory);
   write("samples.jsonl", result.samples.map(formatSample));
   write(`node-logs/${options.nodeIds[0]}.log`, result.log);
   if (result.library) write(FIX_FILE, [result.library.details]);

@@ -2,6 +2,7 @@
  * Describes a stored run for the list of `gyre serve`: its program, its command
  * and its challenge.
  */
+import { basename, resolve } from "node:path";
 import { splitWords } from "../../../util/shell_words.ts";
 import type { StoredLeaks, StoredResults } from "../store/results.ts";
 
@@ -23,6 +24,9 @@ const COMMAND = /^(test|sim|leaks|.*\/sim\/cli)$/;
 /** Matches an id such as "2" or "3d". */
 const CHALLENGE_ID = /^\d[a-z]?$/i;
 
+/** Matches a path that names no folder, such as "." or "../". */
+const ONLY_DOTS = /^(\.\.?([\\/]|$))+$/;
+
 /** Reads the facts from a run's `results.json`. */
 export function describeRun(results: StoredResults | StoredLeaks): RunFacts {
   const { kind, program, challenge, command } = results;
@@ -39,6 +43,19 @@ export function describeRun(results: StoredResults | StoredLeaks): RunFacts {
     kind: isVirtual ? VIRTUAL_TEST : kind,
     challenge: challenge?.id ?? "",
   };
+}
+
+/**
+ * Returns a program's path, or the name of its folder in place of a path such
+ * as ".".
+ *
+ * @param project The directory in which the test was started.
+ */
+export function nameProgram(program: string, project: string): string {
+  if (!ONLY_DOTS.test(program)) return program;
+  const folder = resolve(project, program);
+  // The root has no name.
+  return basename(folder) || folder;
 }
 
 /** Recovers the facts from a command line. */

@@ -17,19 +17,29 @@ import {
   type StoredLeaks,
   type StoredResults,
 } from "../store/results.ts";
+import type { Unfinished } from "../store/running.ts";
 import type { StoredRun } from "../store/store.ts";
 import { FIGURES, figureText, STABLE_LATENCY } from "../text/limits_table.ts";
 import { describeServiceFault } from "../text/service_fault.ts";
 import { LOGO, page } from "./page.ts";
-import { describeRun } from "./run_facts.ts";
+import { describeRun, nameProgram } from "./run_facts.ts";
 
 /**
  * A run in the list. Maelstrom's own runs and unfinished runs have no results.
  */
 export interface ListedRun extends StoredRun {
   results: StoredResults | StoredLeaks | undefined;
+  unfinished?: Unfinished | undefined;
+  /** Whether there is a `results.json`, even if it can't be read. */
+  hasResultsFile?: boolean;
   /** The contents of `env.json`. */
   env?: Variables | undefined;
+}
+
+interface VerdictCell {
+  text: string;
+  /** The CSS class that gives the text its colour. */
+  shade: string;
 }
 
 /**
@@ -38,25 +48,33 @@ export interface ListedRun extends StoredRun {
  */
 const COMPACT_TIME = /^(....)(..)(..)T(..)(..)/;
 
+/** Matches the end of a folder's name in a path, unless the name is only dots. */
+const AFTER_SLASH = /(?<=[^.][\\/])/;
+
 const HEADINGS = ["started", "program", "kind", "test", "verdict"];
 const NUMBER_HEADINGS = ["operations", ...Object.values(FIGURE_NAMES), "seed"];
 
-/** On a phone, each run is a block whose cells have their headings before them. */
+/** In a narrow window, each run is a block whose cells have their headings before them. */
 const STYLE = `main{margin:0 12px 12px}h1{font-size:17px;font-weight:450}
 table{width:100%}td{white-space:nowrap}th.number{white-space:normal}
-td:is(:nth-child(2),:nth-child(5)){white-space:normal;overflow-wrap:anywhere}
+td:is(:nth-child(2),:nth-child(3),:nth-child(5)){white-space:normal}
 td:nth-child(5){min-width:12em;font-weight:650}li{padding:3px 0}
-@media(max-width:900px){thead,td:empty{display:none}
+.running{color:var(--accent)}table+p{margin-top:8px;font-size:.92em}
+@media(max-width:1200px){table,tbody{display:block}thead,td:empty{display:none}
 tr{display:flex;flex-wrap:wrap;gap:2px 14px;padding:8px 0}tr+tr{border-top:1px solid var(--line)}
-td{padding:0;border:0}td:nth-child(5){flex-basis:100%}td.number::before{content:attr(data-name) " ";color:var(--soft)}}`;
+td{min-width:0;padding:0;border:0}td:nth-child(5){flex-basis:100%}td.number::before{content:attr(data-name) " ";color:var(--soft)}}`;
 
-/** Returns the table of runs. */
-export function runsPage(runs: readonly ListedRun[]): string {
+/**
+ * Returns the table of runs.
+ *
+ * @param project The directory in which the tests were started.
+ */
+export function runsPage(runs: readonly ListedRun[], project = "."): string {
   const headings = [
     HEADINGS.map((name) => markup`<th>${name}</th>`),
     NUMBER_HEADINGS.map((name) => markup`<th class="number">${name}</th>`),
   ];
-  const rows = runs.map(safeRunRow);
+  const rows = runs.map((run) => safeRunRow(run, project));
   return storePage(
     "Stored runs",
     markup`<table><thead><tr>${headings}<th></th></tr></thead>\n${rows}</table>
@@ -72,31 +90,33 @@ function storePage(title: string, contents: Html): string {
   return page(title, body.text, STYLE);
 }
 
-/**
- * Renders a run's row. A damaged `results.json` counts as missing, so that it
- * doesn't hide the other runs.
- */
-function safeRunRow(run: ListedRun): Html {
+/** Renders a run's row. A damaged `results.json` must not hide the other runs. */
+function safeRunRow(run: ListedRun, project: string): Html {
   try {
-    return runRow(run);
+    return runRow(run, project);
   } catch {
-    return runRow({ ...run, results: undefined });
+    return runRow(
+      { ...run, results: undefined, hasResultsFile: true },
+      project,
+    );
   }
 }
 
-function runRow({ workload, time, results, env = {} }: ListedRun): Html {
+function runRow(run: ListedRun, project: string): Html {
+  const { workload, time, results, env = {} } = run;
   const url = `/${[workload, time].map(encodeURIComponent).join("/")}/`;
   const facts = results ? describeRun(results) : undefined;
   const test = `${facts?.challenge ?? ""} ${workload}`.trim();
-  const verdict = describeVerdict(results);
+  const verdict = results ? describeVerdict(results) : describeLack(run);
   const stored = results?.command ?? "";
   // Runs of earlier versions have the values in their command.
   const hide = hiderOf([env, ...readVariables(stored)], facts?.program);
   const command = hide(hideVariables(stored));
   const headline = hide(results?.text?.[0] ?? "");
+  const program = hide(nameProgram(facts?.program ?? "", project));
   const cells = [
     markup`<td><a href="${url}">${timeText(time)}</a></td>`,
-    markup`<td>${hide(facts?.program ?? "")}</td><td>${facts?.kind}</td>`,
+    markup`<td>${breakAtSlashes(program)}</td><td>${facts?.kind}</td>`,
     markup`<td title="${command}">${test}</td>`,
     markup`<td class="${verdict.shade}" title="${headline}">${
       hide(verdict.text)
@@ -107,6 +127,13 @@ function runRow({ workload, time, results, env = {} }: ListedRun): Html {
   return markup`<tr>${cells}</tr>\n`;
 }
 
+/** Lets a path wrap between its names. */
+function breakAtSlashes(path: string): Content {
+  return path.split(AFTER_SLASH).map((name, i) =>
+    i === 0 ? name : markup`<wbr>${name}`
+  );
+}
+
 function hiderOf(
   sets: readonly Variables[],
   program: string | undefined,
@@ -115,11 +142,17 @@ function hiderOf(
     ((text) => text);
 }
 
+/** Says why a run has no verdict. */
+function describeLack({ unfinished, hasResultsFile }: ListedRun): VerdictCell {
+  if (unfinished === "running") return { text: "running", shade: "running" };
+  if (unfinished) return { text: "stopped before its verdict", shade: "soft" };
+  return hasResultsFile
+    ? { text: "damaged results.json", shade: "unknown" }
+    : { text: "no results.json", shade: "soft" };
+}
+
 /** Returns the terminal's words for a verdict, and its colour. */
-function describeVerdict(
-  results: ListedRun["results"],
-): { text: string; shade?: string } {
-  if (!results) return { text: "no results.json" };
+function describeVerdict(results: StoredResults | StoredLeaks): VerdictCell {
   const [words, ending] = results.kind === "leaks"
     ? [leakWords(results), leakEnding(results)]
     : [briefVerdict(results), endingOf(results)];

@@ -1,13 +1,15 @@
 /** Answers the HTTP requests of `gyre serve` from the files of a store. */
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { basename, extname, join, sep } from "node:path";
+import { basename, dirname, extname, join, resolve, sep } from "node:path";
 import { errorMessage } from "../../../util/describe_error.ts";
 import { ENV_FILE, readEnvFile } from "../secrets/env_file.ts";
 import { readResults } from "../store/results.ts";
-import { storedRuns } from "../store/store.ts";
+import { readUnfinished } from "../store/running.ts";
+import { type StoredRun, storedRuns } from "../store/store.ts";
 import { isTable } from "../store/tables.ts";
-import { filesPage, runsPage } from "./runs_page.ts";
+import { withListLink } from "./list_link.ts";
+import { filesPage, type ListedRun, runsPage } from "./runs_page.ts";
 import { findHider, readHidden } from "./served_files.ts";
 
 const HTML = "text/html; charset=utf-8";
@@ -43,13 +45,15 @@ export function answer(
       "cache-control": "no-store",
       "x-content-type-options": "nosniff",
     });
-  if (!LOCAL_HOST.test(request.headers.host ?? "")) {
+  const { host = "" } = request.headers;
+  if (!LOCAL_HOST.test(host)) {
     writeHead(403, TEXT).end("Use the address 127.0.0.1 or localhost.");
     return;
   }
   const [path = "", query] = (request.url ?? "").split("?");
   try {
-    const content = findContent(store, path, { wantsFiles: query === "files" });
+    const wantsFiles = query === "files";
+    const content = findContent(store, path, { host, wantsFiles });
     if (content === undefined) {
       writeHead(404, TEXT).end("There is no such file. / lists the runs.");
     } else {
@@ -67,15 +71,11 @@ export function answer(
 function findContent(
   store: string,
   path: string,
-  { wantsFiles }: { wantsFiles: boolean },
+  { host, wantsFiles }: { host: string; wantsFiles: boolean },
 ): Content | undefined {
   if (path === "/") {
-    const runs = storedRuns(store).map((run) => ({
-      ...run,
-      results: readResults(store, run),
-      env: readEnvFile(join(store, run.workload, run.time)),
-    }));
-    return { type: HTML, body: runsPage(runs) };
+    const runs = storedRuns(store).map((run) => readRun(store, run));
+    return { type: HTML, body: runsPage(runs, dirname(resolve(store))) };
   }
   const target = resolveInStore(store, path);
   if (target === undefined || isWithheld(target)) return undefined;
@@ -83,16 +83,32 @@ function findContent(
   const hide = findHider(realpathSync.native(store), target);
   if (stat.isFile()) {
     const type = CONTENT_TYPES[extname(target)] ?? TEXT;
-    return { type, body: readHidden(target, hide) };
+    const bytes = readHidden(target, hide);
+    return { type, body: type === HTML ? withListLink(bytes, host) : bytes };
   }
   if (!stat.isDirectory()) return undefined; // such as a pipe, which could block
   if (!wantsFiles && existsSync(join(target, "index.html"))) {
     // The report may be a link, so it must be resolved in the store, too.
-    return findContent(store, `${path}/index.html`, { wantsFiles });
+    return findContent(store, `${path}/index.html`, { host, wantsFiles });
   }
   // A node may name a file after a variable.
   const names = listEntries(target).map((name) => hide?.(name) ?? name);
   return { type: HTML, body: filesPage(decodeURIComponent(path), names) };
+}
+
+function readRun(store: string, run: StoredRun): ListedRun {
+  const directory = join(store, run.workload, run.time);
+  // A run may end between these two reads. In the other order, it would then
+  // seem to have no results.
+  const unfinished = readUnfinished(directory);
+  const results = readResults(store, run);
+  return {
+    ...run,
+    results,
+    unfinished,
+    hasResultsFile: existsSync(join(directory, "results.json")),
+    env: readEnvFile(directory),
+  };
 }
 
 /**

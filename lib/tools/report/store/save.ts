@@ -27,6 +27,7 @@ import { BRIEF } from "../story/style.ts";
 import { readLogEnds } from "./log_ends.ts";
 import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
 import { type StoredResults, writeResults } from "./results.ts";
+import { markFinished } from "./running.ts";
 import { isDiskFull } from "./store.ts";
 import { TimedLogs } from "./timed_logs.ts";
 
@@ -62,6 +63,7 @@ export async function saveRun(
   const { result, options, logs } = run;
   const { results } = conclusion;
   writeResults(directory, results, result.history);
+  markFinished(directory);
   const facts = { challenge: results.challenge?.id, ...results.diagnosis };
   writeMessages(directory, result, logs, options, facts);
   const page = await renderReport(directory, run, conclusion);

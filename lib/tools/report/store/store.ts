@@ -17,6 +17,7 @@ import { isInside } from "../../languages/shared/folders.ts";
 import { writeEnvFile } from "../secrets/env_file.ts";
 import { closeRun } from "../secrets/private_files.ts";
 import { leadsTo, removeLink, setLink } from "./links.ts";
+import { markRunning } from "./running.ts";
 
 /** Matches the start of a run's name, such as "20261226T043953". */
 const RUN_NAME = /^\d{8}T\d{6}/;
@@ -74,6 +75,7 @@ export function createStore(
     time = createRunFolder(join(store, workload));
     closeRun(join(store, workload, time), env);
     writeEnvFile(join(store, workload, time), env);
+    markRunning(join(store, workload, time));
   } catch (error) {
     const problem = isDiskFull(error)
       ? "the disk is full. Free some space"

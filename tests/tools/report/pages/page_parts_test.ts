@@ -97,7 +97,7 @@ Deno.test("the list of runs has a column for each figure, and marks a limit that
   assertEquals(rows, [
     "started|program|kind|test|verdict|operations|messages per operation|median stable latency|maximum stable latency|seed|",
     '<a href="/a%20b/then/">then</a>|a|test|1 a b|passed|1|!0.0|||4711|<a href="/a%20b/then/?files">files</a>',
-    '<a href="/echo/now/">now</a>|||echo|no results.json||||||<a href="/echo/now/?files">files</a>',
+    '<a href="/echo/now/">now</a>|||echo|damaged results.json||||||<a href="/echo/now/?files">files</a>',
   ]);
   assertEquals(html.match(/(?<=<td[^>]* title=")[^"]+/g), [
     "typed",

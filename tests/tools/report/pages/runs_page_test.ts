@@ -98,7 +98,7 @@ Deno.test("the list has the terminal's words for verdicts", () => {
     },
     "leak": { kind: "leaks", verdict: "leak" },
     "no leak": { kind: "leaks", verdict: "no-leak" },
-    "no results.json": { stuck: "damaged" },
+    "damaged results.json": { stuck: "damaged" },
   };
   assertEquals(
     Object.values(words).map((fields) =>
@@ -131,4 +131,13 @@ Deno.test("the list hides the values of --env, however the stored command quotes
       }
     }
   }
+});
+
+Deno.test("the list lets a path wrap only after the name of a folder, and keeps it text", () => {
+  assertEquals(
+    ["../a_b/<c>.py", "a\\b"].map((program) =>
+      cellsOf({ kind: "test", program })[0]
+    ),
+    ["../a_b/<wbr>&lt;c>.py", "a\\<wbr>b"],
+  );
 });
