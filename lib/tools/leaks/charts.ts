@@ -1,5 +1,4 @@
 /** Draws the charts of memory growth for the report of `gyre leaks`. */
-import { groupBy } from "../../util/group_by.ts";
 import type { Html } from "../../util/html.ts";
 import { idOf } from "./by_line/probes.ts";
 import type { Question } from "./by_line/questions.ts";
@@ -10,14 +9,10 @@ import {
   type LineSample,
 } from "./by_line/samples.ts";
 import { TOPICS } from "./by_line/words/facts.ts";
-import {
-  MAX_SITES,
-  siteLocation,
-  withoutRepeats,
-} from "./by_line/words/sites.ts";
-import { type Curve, drawChart, type Point } from "./line_chart.ts";
+import { type Chart, drawChart, type Point } from "./line_chart.ts";
 import type { Sample } from "./sample.ts";
-import type { GrownSite, Leak, LeakResult, Verdict } from "./verdict.ts";
+import { curveColour, groupSites, type SiteGroup } from "./site_colours.ts";
+import type { Leak, LeakResult, Verdict } from "./verdict.ts";
 
 interface Axis {
   field: keyof Sample;
@@ -35,28 +30,20 @@ const AXES = {
   time: { field: "ms", title: "virtual minutes", divisor: 60_000 },
 } as const satisfies Record<string, Axis>;
 
-/** The data of a chart. */
-export interface Chart {
-  yTitle: string;
-  xTitle: string;
-  curves: readonly Curve[];
-}
-
 /** Draws the charts for a run. */
 export function growthCharts(result: LeakResult): Html[] {
-  return chartsOf(result).map(({ yTitle, xTitle, curves }) =>
-    drawChart(yTitle, xTitle, curves)
-  );
+  return chartsOf(result).map(drawChart);
 }
 
 /** Returns the charts for a run, or none if the run has too few samples. */
-export function chartsOf({ verdict, samples, byLine }: LeakResult): Chart[] {
+export function chartsOf(result: LeakResult): Chart[] {
+  const { verdict, samples, byLine } = result;
   if (samples.length < 2) return [];
   if (!byLine) return sizeCharts(verdict, samples);
   const lineSamples = samples.filter(isLineSample);
   const { question, sites } = byLine;
   if (!question || sites.length === 0) return [totalsChart(lineSamples)];
-  return [sitesChart(lineSamples, question, sites)];
+  return [sitesChart(lineSamples, question, groupSites(result))];
 }
 
 /** Charts one node's total memory, and its threads or files if those leak. */
@@ -74,7 +61,7 @@ function sizeCharts(verdict: Verdict, samples: readonly Sample[]): Chart[] {
     return {
       yTitle: y.title,
       xTitle: x.title,
-      curves: [{ label: "", points }],
+      curves: [{ label: "", colour: curveColour(0), points }],
     };
   });
 }
@@ -102,41 +89,32 @@ function chooseXAxis(per: Leak["per"], samples: readonly Sample[]): Axis {
  * verdict does.
  */
 function totalsChart(samples: readonly LineSample[]): Chart {
-  const curves = Object.entries(TOPICS).map(([question, topic]) => {
+  const curves = Object.entries(TOPICS).map(([question, topic], index) => {
     const hasControl = samples.some((sample) =>
       sample.question === question && sample.control
     );
     return {
       label: hasControl ? `${topic}, minus the same run without them` : topic,
+      colour: curveColour(index),
       points: plot(samples, question, excessOf),
     };
   });
   return { yTitle: "Live memory in kB", xTitle: "rounds", curves };
 }
 
-/**
- * Charts the growing sites (places that hold memory). Sites with the same label
- * share a curve.
- */
+/** Charts the growing sites (places that hold memory). */
 function sitesChart(
   samples: readonly LineSample[],
   question: Question,
-  sites: readonly GrownSite[],
+  groups: readonly SiteGroup[],
 ): Chart {
-  const groups = [...groupBy(withoutRepeats(sites), curveLabel)];
-  const curves = groups.slice(0, MAX_SITES).map(([label, group]) => {
+  const curves = groups.map(({ label, colour, sites }) => {
     const bytesIn = (sample: LineSample) =>
-      group.reduce((sum, site) => sum + levelOf(idOf(site), sample), 0);
-    return { label, points: plot(samples, question, bytesIn) };
+      sites.reduce((sum, site) => sum + levelOf(idOf(site), sample), 0);
+    return { label, colour, points: plot(samples, question, bytesIn) };
   });
   const xTitle = `rounds with ${TOPICS[question]}`;
   return { yTitle: "Growing memory in kB", xTitle, curves };
-}
-
-function curveLabel(site: GrownSite): string {
-  const libraryRemark = site.dependency ? "in a library" : "";
-  const detail = site.unit ?? site.variable ?? libraryRemark;
-  return `${siteLocation(site)} ${detail}`;
 }
 
 /**

@@ -1,100 +1,82 @@
-/** Draws curves as SVG, on axes that start at zero. */
-import { escape, Html } from "../../util/html.ts";
+/** Draws curves on axes that start at zero. */
+import { type Html, markup } from "../../util/html.ts";
+import { drawPlot } from "../report/diagram/plot.ts";
 import { rounded } from "./amounts.ts";
 
 export type Point = readonly [x: number, y: number];
 
 export interface Curve {
   label: string;
+  /** A CSS colour. */
+  colour: string;
   points: readonly Point[];
 }
 
-const WIDTH = 560;
-const HEIGHT = 280;
-/** The edges of the area for the curves, in pixels. */
-const PLOT = { left: 50, right: 540, top: 15, bottom: 230 } as const;
-const LEGEND_ROW_HEIGHT = 18;
+/** The data of a chart. */
+export interface Chart {
+  yTitle: string;
+  xTitle: string;
+  curves: readonly Curve[];
+}
+
+/** The height of the area for the curves, in px. */
+const HEIGHT = 220;
+/** The width of that area, in the units of a curve's points. */
+const WIDTH = 1000;
 /** An axis has at most this many steps between its ticks. */
 const MAX_STEPS = 7;
-/** The colour of each curve. A chart must not have more curves than colours. */
-const COLOURS = ["accent", "mark", "good", "bad", "soft"]
-  .map((name) => `var(--${name})`);
 
-/** Maps the values of an axis to pixels. */
+/** Maps the values of an axis to fractions of its length. */
 interface Scale {
-  pixelOf(value: number): string;
+  fractionOf(value: number): number;
   ticks: number[];
 }
 
-/**
- * Draws a line chart with a heading and a legend. The titles must be trusted
- * text, because they aren't escaped.
- */
-export function drawChart(
-  yTitle: string,
-  xTitle: string,
-  curves: readonly Curve[],
-): Html {
-  const points = curves.flatMap((curve) => curve.points);
-  const xScale = createScale(points.map(([x]) => x), PLOT.left, PLOT.right);
-  const yScale = createScale(points.map(([, y]) => y), PLOT.bottom, PLOT.top);
-  const lines = curves.filter((curve) => curve.points.length > 0)
-    .map((curve, index) => drawCurve(curve, index, xScale, yScale));
-  const axes = drawGrid(yScale) + drawXAxis(xScale, xTitle);
-  return new Html(`<h3>${yTitle}</h3>
-<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${yTitle} against ${xTitle}" font-size="13" text-anchor="middle">
-${axes}
-${lines.join("\n")}</svg>`);
+/** Draws a line chart with a heading and a legend. */
+export function drawChart({ yTitle, xTitle, curves }: Chart): Html {
+  const drawn = curves.filter(({ points }) => points.length > 0);
+  const points = drawn.flatMap((curve) => curve.points);
+  const xScale = createScale(points.map(([x]) => x));
+  const yScale = createScale(points.map(([, y]) => y));
+  const yOf = (value: number) =>
+    Math.round((1 - yScale.fractionOf(value)) * HEIGHT);
+  const lines = drawn.map(({ colour, points }) => {
+    const path = points.map(([x, y]) =>
+      `${Math.round(xScale.fractionOf(x) * WIDTH)},${yOf(y)}`
+    );
+    return `<polyline points="${path.join(" ")}" stroke="${colour}"/>`;
+  });
+  const plot = drawPlot({
+    name: `${yTitle} against ${xTitle}`,
+    height: HEIGHT,
+    grid: yScale.ticks.map((value) => ({
+      y: yOf(value),
+      label: rounded(value),
+    })),
+    ticks: xScale.ticks.map((value, index) => ({
+      at: xScale.fractionOf(value),
+      label: rounded(value),
+      isMinor: index % 2 === 1,
+    })),
+    // The points of a polyline can't be in %, so this element stretches them.
+    shapes: [
+      `<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" preserveAspectRatio="none">`,
+      ...lines,
+      "</svg>",
+    ],
+  });
+  return markup`<h3>${yTitle}</h3>${drawLegend(drawn)}
+<figure>${plot}<figcaption class="axis">${xTitle}</figcaption></figure>`;
 }
 
-/** Draws a curve, and its row of the legend. */
-function drawCurve(
-  { label, points }: Curve,
-  index: number,
-  xScale: Scale,
-  yScale: Scale,
-): string {
-  const colour = COLOURS[index];
-  const path = points
-    .map(([x, y]) => `${xScale.pixelOf(x)},${yScale.pixelOf(y)}`)
-    .join(" ");
-  const left = PLOT.left + 12;
-  const top = PLOT.top + LEGEND_ROW_HEIGHT * (index + 1);
-  const text = escape(label);
-  return `<polyline points="${path}" fill="none" stroke="${colour}" stroke-width="2"/>` +
-    `<text x="${left}" y="${top}" text-anchor="start" fill="${colour}">${text}</text>`;
-}
-
-/** Draws a horizontal line for each tick, with its value to the left. */
-function drawGrid({ ticks, pixelOf }: Scale): string {
-  const labelEnd = PLOT.left - 8;
-  return ticks.map((value) => {
-    const y = pixelOf(value);
-    const text = rounded(value);
-    return `<path d="M${PLOT.left} ${y}H${PLOT.right}" stroke="var(--line)"/>` +
-      `<text x="${labelEnd}" y="${y}" dy="4" text-anchor="end">${text}</text>`;
-  }).join("");
-}
-
-function drawXAxis({ ticks, pixelOf }: Scale, title: string): string {
-  const text = (x: string | number, y: number, content: string) =>
-    `<text x="${x}" y="${y}">${content}</text>`;
-  const labels = ticks.map((value) =>
-    text(pixelOf(value), PLOT.bottom + 20, rounded(value))
+function drawLegend(curves: readonly Curve[]): Html[] {
+  return curves.filter(({ label }) => label !== "").map(({ label, colour }) =>
+    markup`<p class="curve" style="color:${colour}">${label}</p>`
   );
-  return labels.join("") +
-    text((PLOT.left + PLOT.right) / 2, HEIGHT - 6, title);
 }
 
-/**
- * Spans the pixels from `start` to `end` with the values from zero to a round
- * number.
- */
-function createScale(
-  values: readonly number[],
-  start: number,
-  end: number,
-): Scale {
+/** Spans an axis with the values from zero to a round number. */
+function createScale(values: readonly number[]): Scale {
   const largest = Math.max(1, ...values);
   // The step between ticks is the smallest of 1, 2, 5 or 10 times a power of
   // ten that needs at most `MAX_STEPS` steps. For values up to 90, it is 20.
@@ -103,8 +85,7 @@ function createScale(
   const step = factor * power;
   const steps = Math.ceil(largest / step);
   return {
-    pixelOf: (value) =>
-      (start + (end - start) * value / step / steps).toFixed(1),
+    fractionOf: (value) => value / step / steps,
     ticks: Array.from({ length: steps + 1 }, (_, index) => index * step),
   };
 }

@@ -2,12 +2,15 @@
 import { type Content, Html, markup } from "../../util/html.ts";
 import { shadeOf } from "../diagnosis/analysis/ending.ts";
 import { crashMarks, errorMarks } from "../diagnosis/stacks/errors.ts";
-import type { RunProgram, SourceMark } from "../diagnosis/story/story.ts";
+import type { RunProgram } from "../diagnosis/story/story.ts";
 import { withWarning } from "../diagnosis/words/ending_words.ts";
 import { statementLines } from "../diagnosis/words/note.ts";
 import type { Site } from "../languages/runtime.ts";
 import type { Invocation } from "../report/invocation.ts";
-import { ExcerptRenderer } from "../report/pages/excerpt_renderer.ts";
+import {
+  type ColouredMark,
+  ExcerptRenderer,
+} from "../report/pages/excerpt_renderer.ts";
 import {
   folded,
   namesOf,
@@ -23,6 +26,7 @@ import { isForeign, readSources } from "../source/own_source.ts";
 import { MAX_SITES, siteRows } from "./by_line/words/sites.ts";
 import { growthCharts } from "./charts.ts";
 import type { LeakOptions } from "./sample.ts";
+import { colourOfSite, groupSites } from "./site_colours.ts";
 import type { LeakStatement, SiteList } from "./statement.ts";
 import type { GrownSite, LeakResult, Verdict } from "./verdict.ts";
 import { describeResult, verdictLines } from "./words.ts";
@@ -147,15 +151,16 @@ async function renderFix(markdown: string): Promise<Html> {
 /** Renders the source code of each list of sites, and of a crash. */
 async function renderCode(
   lists: readonly SiteList[],
-  { verdict, errors }: LeakResult,
+  result: LeakResult,
   program: RunProgram,
 ): Promise<Content> {
-  const renderMarks = (marks: readonly SourceMark[]) =>
+  const { verdict, errors } = result;
+  const renderMarks = (marks: readonly ColouredMark[]) =>
     new ExcerptRenderer(readSources(marks, program)).render(marks);
   const excerpts: Html[] = [];
   for (const list of lists) {
     const intro = list.intro ? markup`<p>${list.intro}</p>` : undefined;
-    const siteMarks = markSites(list, verdict);
+    const siteMarks = markSites(list, result);
     const excerpt = await renderMarks(siteMarks);
     excerpts.push(markup`${intro}${excerpt}`);
   }
@@ -177,13 +182,16 @@ async function renderCode(
  */
 function markSites(
   { sites, after }: SiteList,
-  { verdict }: Verdict,
-): SourceMark[] {
+  result: LeakResult,
+): ColouredMark[] {
+  const { verdict } = result.verdict;
+  const groups = groupSites(result);
   const rows = siteRows(sites, after).slice(0, MAX_SITES);
   return rows.map(({ site, growth }, index) => ({
     ...site,
     kind: "growth",
     tone: verdict === "leak" && index === 0 ? "blamed" : "related",
+    colour: colourOfSite(site, groups),
     label: labelOf(site),
     text: site.variable ? `${site.variable}: ${growth}` : growth,
     lack: isInDependency(site) ? "foreign" : undefined,

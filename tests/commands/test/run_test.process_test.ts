@@ -2,6 +2,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { assert, assertEquals, assertRejects } from "@std/assert";
+import { storedRuns } from "../../../lib/tools/report/store/store.ts";
 import type { RunContext } from "../../../lib/commands/challenges/command.ts";
 import {
   eventsIn,
@@ -131,6 +132,7 @@ posixTest(
     const { result, grade, notes } = await run(SHORT, { round: newRound() });
     assertEquals([grade, notes], ["valid", [FALLBACK]]);
     assertEquals(computer.opened.map(({ pace }) => !pace), [false, true]);
+    assertEquals(storedRuns(join(computer.folder, "store")).length, 1);
     assertEquals(
       (runOf(result)!.json as { command: string }).command,
       `gyre test ${SHORT} --bin ${quoted(Deno.execPath())}`,

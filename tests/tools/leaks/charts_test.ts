@@ -3,35 +3,50 @@ import { assertEquals } from "@std/assert";
 import { idOf } from "../../../lib/tools/leaks/by_line/probes.ts";
 import { growthCharts } from "../../../lib/tools/leaks/charts.ts";
 import { drawChart } from "../../../lib/tools/leaks/line_chart.ts";
-import type { LeakResult } from "../../../lib/tools/leaks/verdict.ts";
+import {
+  colourOfSite,
+  groupSites,
+} from "../../../lib/tools/leaks/site_colours.ts";
+import {
+  failureOf,
+  type LeakResult,
+} from "../../../lib/tools/leaks/verdict.ts";
 import { byLine, leak, lineSample, sample } from "./made_up.ts";
 
 const chartsFor = (result: Omit<LeakResult, "log">) =>
   growthCharts({ ...result, log: [] }).map(({ text }) => text);
 const titles = (charts: string[]) =>
   charts.map((svg) => /aria-label="(.*?)"/.exec(svg)![1]);
-const curves = (svg: string) =>
-  [...svg.matchAll(
-    /points="(.*?)".*?stroke="var\((.*?)\)".*?y="(\d+)".*?>(.*?)</g,
-  )].map((found) => found.slice(1).join(" | "));
+/** Returns the points, the colour and the label of each curve. The legend must have the same colour. */
+const curves = (html: string) =>
+  [...html.matchAll(/points="(.*?)" stroke="var\((.*?)\)"/g)].map(
+    ([, points, colour]) => {
+      const label = RegExp(`color:var\\(${colour}\\)">(.*?)<`).exec(html)?.[1];
+      return `${points} | ${colour} | ${label}`;
+    },
+  );
 
 Deno.test("charts: the axes go from zero to a round number", () => {
   const samples = [sample({ bytes: 1e6 }), sample({ ms: 90_000, bytes: 15e6 })];
   const [svg] = chartsFor({ verdict: leak({ per: "hour" }), samples });
   assertEquals(
-    svg!.split(/\n|(?=<path|<polyline)/).map((line) =>
-      line.replace(/(<text x="[\d.]+" y="250">).*\1?(<text x="540)/, "$1…$2")
+    svg!.match(/y="\d+" dy.*?</g)?.map((label) =>
+      label.replace(/ dy.*>|</g, " ")
     ),
     [
-      "<h3>Memory in MB</h3>",
-      '<svg viewBox="0 0 560 280" role="img" aria-label="Memory in MB against virtual minutes" font-size="13" text-anchor="middle">',
-      '<path d="M50 230.0H540" stroke="var(--line)"/><text x="42" y="230.0" dy="4" text-anchor="end">0</text>',
-      '<path d="M50 158.3H540" stroke="var(--line)"/><text x="42" y="158.3" dy="4" text-anchor="end">5</text>',
-      '<path d="M50 86.7H540" stroke="var(--line)"/><text x="42" y="86.7" dy="4" text-anchor="end">10</text>',
-      '<path d="M50 15.0H540" stroke="var(--line)"/><text x="42" y="15.0" dy="4" text-anchor="end">15</text><text x="50.0" y="250">…<text x="540.0" y="250">1.5</text><text x="295" y="274">virtual minutes</text>',
-      '<polyline points="50.0,215.7 540.0,15.0" fill="none" stroke="var(--accent)" stroke-width="2"/><text x="62" y="33" text-anchor="start" fill="var(--accent)"></text></svg>',
+      'y="220" 0 ',
+      'y="147" 5 ',
+      'y="73" 10 ',
+      'y="0" 15 ',
     ],
   );
+  assertEquals(svg!.match(/(?<=<text class=).*?(?=<)/g), [
+    '"tick" x="0%" y="242">0',
+    '"tick minor" x="33.33%" y="242">0.5',
+    '"tick" x="66.67%" y="242">1',
+    '"tick minor" x="100%" y="242">1.5',
+  ]);
+  assertEquals(curves(svg!), ["0,205 1000,0 | --accent | undefined"]);
   assertEquals(chartsFor({ verdict: leak(), samples: samples.slice(1) }), []);
 });
 
@@ -93,21 +108,25 @@ Deno.test("charts: growing sites get a curve each, which includes the wait", () 
       "Growing memory in kB against rounds with lost messages",
       "Live memory in kB against rounds",
     ], [
-      "172.5,230.0 295.0,230.0 540.0,230.0 | --accent | 33 | a&lt;.py:1 task",
-      "172.5,230.0 295.0,158.3 540.0,158.3 | --mark | 51 | B v",
-      "172.5,230.0 295.0,86.7 540.0,86.7 | --good | 69 | C in a library",
-      "172.5,230.0 295.0,15.0 540.0,15.0 | --bad | 87 | D ",
+      "250,220 500,220 1000,220 | --bad | a&lt;.py:1 task",
+      "250,220 500,147 1000,147 | --accent | B v",
+      "250,220 500,73 1000,73 | --mark | C in a library",
+      "250,220 500,0 1000,0 | --good | D ",
     ], [
-      "172.5,230.0 295.0,15.0 540.0,15.0 | --accent | 33 | lost messages, minus the same run without them",
-      "172.5,122.5 | --mark | 51 | a healthy cluster",
+      "250,220 500,0 1000,0 | --accent | lost messages, minus the same run without them",
+      "250,110 | --mark | a healthy cluster",
     ]],
   );
 });
 
 Deno.test("charts: an axis has at most seven steps of 1, 2 or 5 times a power of ten", () => {
   const ticks = (largest: number) =>
-    drawChart("y", "x", [{ label: "", points: [[largest, 0]] }]).text
-      .match(/(?<=y="250">)[^<]*/g)?.join(" ");
+    drawChart({
+      yTitle: "y",
+      xTitle: "x",
+      curves: [{ label: "", colour: "", points: [[largest, 0]] }],
+    }).text
+      .match(/(?<=y="242">)[^<]*/g)?.join(" ");
   assertEquals([0, 7, 8, 14, 15, 35, 36].map(ticks), [
     "0 0.2 0.4 0.6 0.8 1",
     "0 1 2 3 4 5 6 7",
@@ -119,15 +138,15 @@ Deno.test("charts: an axis has at most seven steps of 1, 2 or 5 times a power of
   ]);
 });
 
-Deno.test("charts: each curve with points has its own colour, and its own row of the legend", () => {
-  const lines = ["<a>", "empty", "b", "c", "d", "e"].map((label) => (
-    { label, points: label === "empty" ? [] : [[1, 1] as const] }
+Deno.test("charts: each plotted site has its own colour, and only the first site of a leak is red", () => {
+  const sites = [1, 2, 3, 4, 5, 6].map((line) => (
+    { file: "a.py", line, objects: 1, bytes: 1 }
   ));
-  assertEquals(curves(drawChart("y", "x", lines).text).slice(1), [
-    "540.0,15.0 | --mark | 51 | b",
-    "540.0,15.0 | --good | 69 | c",
-    "540.0,15.0 | --bad | 87 | d",
-    "540.0,15.0 | --soft | 105 | e",
-  ]);
-  assertEquals(drawChart("y", "x", lines).text.includes("<a>"), false);
+  const coloursFor = (verdict: LeakResult["verdict"]) => {
+    const groups = groupSites({ verdict, byLine: byLine({ sites }) });
+    return sites.map((site) => colourOfSite(site, groups)).join(" ")
+      .replace(/var\(--|\)/g, "");
+  };
+  assertEquals(coloursFor(leak()), "bad accent mark good violet soft");
+  assertEquals(coloursFor(failureOf("")), "accent mark good violet teal soft");
 });

@@ -2,42 +2,15 @@
 import { doesNotMatch, match } from "node:assert/strict";
 import { join } from "node:path";
 import { assertEquals } from "@std/assert";
-import {
-  NO_WORDS,
-  readTestCommand,
-} from "../../../lib/commands/test_options/options.ts";
-import {
-  type EndedExperiment,
-  leaksPage,
-} from "../../../lib/tools/leaks/page.ts";
-import type { LeakOptions } from "../../../lib/tools/leaks/sample.ts";
 import { ANONYMOUS } from "../../../lib/tools/languages/runtime.ts";
 import {
   type ByLine,
   failureOf,
   type Leak,
-  type LeakResult,
   type NoVerdict,
 } from "../../../lib/tools/leaks/verdict.ts";
-import { createWorkload } from "../../../lib/testing/maelstrom/workloads.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
-
-function pageOf(bin: string, result: Omit<LeakResult, "samples" | "log">) {
-  const program = { bin, args: [] };
-  const options = {
-    ...readTestCommand({}, NO_WORDS, program).options,
-    seed: 1,
-  };
-  const load = createWorkload("echo", options) as LeakOptions["load"];
-  return leaksPage({
-    stored: { text: [] } as unknown as EndedExperiment["stored"],
-    result: { ...result, samples: [], log: [] },
-    options: { ...options, load },
-    invocation: { gyre: "gyre", program: undefined, startedMs: Infinity },
-    shown: "store",
-    repeat: "",
-  });
-}
+import { leakReport, pageOf } from "./leak_report.ts";
 
 /** Whether the report marks the last error in the log of a node that has ended. */
 async function marksCrash(verdict: NoVerdict): Promise<boolean> {
@@ -94,5 +67,18 @@ test("leaks: a line's label says where its memory comes from", async () => {
     });
     const labels = html.match(/(Allocated|Assigned|Waiting|Started) here/g);
     assertEquals([...new Set(labels)], [label]);
+  }
+});
+
+test("leaks: a line and its remark have the colour of their curve", async () => {
+  const html = await leakReport(temporaryFolder());
+  const curves = html.match(/(?<=<polyline [^>]*stroke=")[^"]+/g);
+  assertEquals(new Set(curves).size, 5);
+  for (const name of ["line", "remark"]) {
+    const colour = RegExp(
+      `(?<="${name} \\w+ plotted" style="--tone:)[^"]+`,
+      "g",
+    );
+    assertEquals(html.match(colour), curves);
   }
 });

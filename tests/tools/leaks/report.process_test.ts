@@ -6,6 +6,10 @@ import {
   NO_WORDS,
   readTestCommand,
 } from "../../../lib/commands/test_options/options.ts";
+import {
+  markRunning,
+  readUnfinished,
+} from "../../../lib/tools/report/store/running.ts";
 import { saveLeaks } from "../../../lib/tools/leaks/report.ts";
 import type { LeakResult } from "../../../lib/tools/leaks/verdict.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
@@ -26,6 +30,7 @@ async function saved(result: Omit<LeakResult, "log">) {
     bin: "fake",
     args: [],
   });
+  markRunning(folder);
   await saveLeaks(folder, {
     stored: {
       kind: "leaks",
@@ -39,6 +44,7 @@ async function saved(result: Omit<LeakResult, "log">) {
     shown: "store",
     repeat: "gyre leaks again",
   });
+  assertEquals(readUnfinished(folder), undefined);
   return (name: string) => readFileSync(join(folder, name), "utf8");
 }
 

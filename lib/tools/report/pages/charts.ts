@@ -6,16 +6,13 @@ import {
   type OperationStatus,
   requestTypeOf,
 } from "../../../testing/checkers/history.ts";
-import { escape, Html } from "../../../util/html.ts";
+import { escape, Html, markup } from "../../../util/html.ts";
 import { shortened } from "../../diagnosis/analysis/node_error.ts";
 import type { TestResult } from "../../runner/result.ts";
+import { drawPlot, percent, type Plot } from "../diagram/plot.ts";
 
-/** The size of a chart, in px. The labels of the vertical axis are left of `LEFT`. */
-const WIDTH = 900;
+/** The height of a chart's plot, in px. */
 const HEIGHT = 200;
-const LEFT = 60;
-/** The plot, with margins for the labels above, right of and below it. */
-const VIEW_BOX = `0 -10 ${WIDTH + 10} ${HEIGHT + 40}`;
 /** The ends of the latency chart's logarithmic scale, in ms. */
 const LATENCY_SCALE = { least: 0.1, most: 10_000, decades: 5 };
 /** With more requests, the latency chart shows only every nth one. */
@@ -24,10 +21,8 @@ const MAX_POINTS = 5000;
 const MIN_POINTS = 10;
 /** A test of fewer seconds gets no chart of its throughput. */
 const MIN_SECONDS = 2;
-/** The offsets of a label from the left end of its grid line, in px. */
-const GRID_LABEL = { x: -6, y: 4 };
-/** The distance from the plot to the baseline of the time labels, in px. */
-const TIME_LABEL_GAP = 20;
+/** The part of its second that a bar covers. */
+const BAR_SHARE = 0.95;
 
 const COLOURS: Readonly<Record<OperationStatus, string>> = {
   ok: "var(--good)",
@@ -48,9 +43,11 @@ type Charted = Pick<TestResult, "history" | "loadMs" | "causedFaults">;
 export function drawCharts(result: Charted): Record<string, Html> {
   const requests = result.history.filter(({ final }) => !final);
   if (requests.length < MIN_POINTS) return {};
-  const latency = new Html(`${LATENCY_KEY}\n${latencyChart(result, requests)}`);
+  const latency = markup`${new Html(LATENCY_KEY)}\n${
+    latencyChart(result, requests)
+  }`;
   if (result.loadMs < MIN_SECONDS * 1000) return { [LATENCY_TITLE]: latency };
-  const throughput = new Html(throughputChart(result, requests));
+  const throughput = throughputChart(result, requests);
   return { [LATENCY_TITLE]: latency, "Throughput": throughput };
 }
 
@@ -60,7 +57,7 @@ export function drawCharts(result: Charted): Record<string, Html> {
 function latencyChart(
   result: Charted,
   requests: readonly HistoryEntry[],
-): string {
+): Html {
   const step = Math.ceil(requests.length / MAX_POINTS);
   const points = requests.filter((_, i) => i % step === 0).map((entry) => {
     const { invokedAt, completedAt, status, index, node, error = "no reply" } =
@@ -74,23 +71,27 @@ function latencyChart(
     const title = escape(
       `operation ${index}, ${requestTypeOf(entry)}, ${node}: ${outcome}`,
     );
-    const [x, y] = [timeX(result, invokedAt), latencyY(ms)];
+    const [x, y] = [percent(timeX(result, invokedAt)), latencyY(ms)];
     const colour = COLOURS[status];
     return `<circle cx="${x}" cy="${y}" r="2" fill="${colour}"><title>${title}</title></circle>`;
   });
-  return timeChart(result, points, [
-    { y: latencyY(1), label: "1 ms" },
-    { y: latencyY(10), label: "10 ms" },
-    { y: latencyY(100), label: "100 ms" },
-    { y: latencyY(1000), label: "1 s" },
-  ]);
+  return timeChart(result, {
+    name: "The latency of each request",
+    shapes: points,
+    grid: [
+      { y: latencyY(1), label: "1 ms" },
+      { y: latencyY(10), label: "10 ms" },
+      { y: latencyY(100), label: "100 ms" },
+      { y: latencyY(1000), label: "1 s" },
+    ],
+  });
 }
 
 /** Draws the number of successful requests in each second. */
 function throughputChart(
   result: Charted,
   requests: readonly HistoryEntry[],
-): string {
+): Html {
   const counts = new Array<number>(Math.ceil(result.loadMs / 1000)).fill(0);
   for (const { status, completedAt } of requests) {
     const second = Math.floor(completedAt / 1000);
@@ -99,46 +100,42 @@ function throughputChart(
   }
   const most = counts.reduce((a, b) => Math.max(a, b), 1);
   const bars = counts.map((count, second) => {
-    const x = timeX(result, second * 1000);
-    // The bars are 1 px apart.
-    const width = Math.max(1, timeX(result, (second + 1) * 1000) - x - 1);
+    const from = timeX(result, second * 1000);
+    const to = timeX(result, (second + 1) * 1000);
+    const [x, width] = [percent(from), percent(BAR_SHARE * (to - from))];
     const height = Math.round(count / most * HEIGHT);
     const y = HEIGHT - height;
     return `<rect x="${x}" y="${y}" width="${width}" height="${height}" fill="${COLOURS.ok}"><title>${count}/s</title></rect>`;
   });
-  return timeChart(result, bars, [
-    { y: 0, label: `${most}/s` },
-    { y: HEIGHT, label: "0" },
-  ]);
+  return timeChart(result, {
+    name: "The successful requests in each second",
+    shapes: bars,
+    grid: [
+      { y: 0, label: `${most}/s` },
+      { y: HEIGHT, label: "0" },
+    ],
+  });
 }
 
 /** Draws shapes over the time of the test, with its faults behind them. */
 function timeChart(
   result: Charted,
-  shapes: readonly string[],
-  gridLines: readonly { y: number; label: string }[],
-): string {
-  const faults = result.causedFaults.map(({ kind, fromUs, untilUs }) => {
-    const x = timeX(result, fromUs / 1000);
-    const width = Math.max(1, timeX(result, untilUs / 1000) - x);
-    return `<rect x="${x}" y="0" width="${width}" height="${HEIGHT}" fill="var(--line)"><title>${kind}</title></rect>`;
+  plot: Pick<Plot, "name" | "shapes" | "grid">,
+): Html {
+  const background = result.causedFaults.map(({ kind, fromUs, untilUs }) => {
+    const from = timeX(result, fromUs / 1000);
+    const to = timeX(result, untilUs / 1000);
+    const [x, width] = [percent(from), percent(to - from)];
+    return `<rect class="fault" x="${x}" width="${width}" height="${HEIGHT}"><title>${kind}</title></rect>`;
   });
-  const grid = gridLines.map(({ y, label }) => {
-    const [labelX, labelY] = [LEFT + GRID_LABEL.x, y + GRID_LABEL.y];
-    return `<line x1="${LEFT}" x2="${WIDTH}" y1="${y}" y2="${y}" stroke="var(--edge)" stroke-width=".5"/>` +
-      `<text x="${labelX}" y="${labelY}" text-anchor="end">${label}</text>`;
-  });
-  const axisY = HEIGHT + TIME_LABEL_GAP;
   const seconds = Number((result.loadMs / 1000).toPrecision(3));
-  return `<div class="wide"><svg viewBox="${VIEW_BOX}" font-size="12">
-${[...faults, ...grid, ...shapes].join("")}
-<text x="${LEFT}" y="${axisY}">0 s</text>
-<text x="${WIDTH}" y="${axisY}" text-anchor="end">${seconds} s</text></svg></div>`;
+  const ticks = [{ at: 0, label: "0 s" }, { at: 1, label: `${seconds} s` }];
+  return drawPlot({ ...plot, height: HEIGHT, background, ticks });
 }
 
+/** Returns the position of a time, as a fraction of the width. */
 function timeX({ loadMs }: Charted, ms: number): number {
-  const share = clamp(ms / Math.max(1, loadMs), 0, 1);
-  return roundToTenth(LEFT + share * (WIDTH - LEFT));
+  return clamp(ms / Math.max(1, loadMs), 0, 1);
 }
 
 function latencyY(ms: number): number {

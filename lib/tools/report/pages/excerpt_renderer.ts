@@ -28,6 +28,11 @@ const MAY_DIFFER =
   "A script started the program. If this file changed after the build, the mark is on the wrong line.";
 const NO_LINE = "Gyre knows no line for this place.";
 
+/** A mark that may have a CSS colour of its own, in place of that of its tone. */
+export interface ColouredMark extends SourceMark {
+  colour?: string;
+}
+
 /** Renders the excerpts of one report, and colours each file only once. */
 export class ExcerptRenderer {
   readonly #sources: Sources;
@@ -46,7 +51,7 @@ export class ExcerptRenderer {
    * @param functions The functions to quote besides those around the marks.
    */
   async render(
-    marks: readonly SourceMark[],
+    marks: readonly ColouredMark[],
     functions: readonly Block[] = [],
   ): Promise<Html> {
     const quotes = chooseQuotes(marks, functions, {
@@ -135,7 +140,7 @@ function linesHtml(
     const { at, fold, history } = line;
     // `at` counts from 1, and `fold` is an ellipsis if later lines are left out.
     const code = new Html(colouredLines[at - 1] + fold);
-    const tone = markAt(marks, at)?.tone;
+    const look = attributesOf("line", markAt(marks, at));
     const indent = indentOf(code);
     const count = countWidth > 0
       ? markup`<span class="count" style="width:${countWidth}ch">${
@@ -143,7 +148,7 @@ function linesHtml(
       }</span>`
       : "";
     return [
-      markup`<div class="line ${tone}" data-line="${at}">${count}<code style="--indent:${indent}">${code}</code></div>`,
+      markup`<div ${look} data-line="${at}">${count}<code style="--indent:${indent}">${code}</code></div>`,
       marks.filter((mark) => lastLineOf(mark) === at).map(remarkHtml),
       history
         ? markup`<div class="remark last-run">Line ${at} ${history}.</div>`
@@ -159,10 +164,19 @@ function indentOf({ text }: Html): number {
 }
 
 function remarkHtml(mark: SourceMark): Html {
-  const { tone, label, text, line, lastLine } = mark;
+  const { label, text, line, lastLine } = mark;
   const isBlock = line !== undefined && lastLine !== undefined &&
     line < lastLine;
   const range = isBlock ? `lines ${line} to ${lastLine}` : "";
   const remark = plainText(text || range);
-  return markup`<div class="remark ${tone}"><b>${label}</b> ${remark}</div>`;
+  const look = attributesOf("remark", mark);
+  return markup`<div ${look}><b>${label}</b> ${remark}</div>`;
+}
+
+/** Returns the attributes that give an element of a class the colour of its mark. */
+function attributesOf(name: string, mark: ColouredMark | undefined): Html {
+  const { tone, colour } = mark ?? {};
+  return colour === undefined
+    ? markup`class="${name} ${tone}"`
+    : markup`class="${name} ${tone} plotted" style="--tone:${colour}"`;
 }

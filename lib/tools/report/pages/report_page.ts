@@ -92,5 +92,5 @@ function conflictPart({ history }: TestResult, story: Story): Content {
   if (operations.length === 0) return "";
   return markup`<p>Each operation must take effect at one moment between its request and its reply.
 No such moment explains the red one. Time is not to scale.</p>
-<div class="wide">${new Html(conflictChart(operations))}</div>`;
+${conflictChart(operations)}`;
 }

@@ -58,11 +58,11 @@ const NUMBER_HEADINGS = ["operations", ...Object.values(FIGURE_NAMES), "seed"];
 const STYLE = `main{margin:0 12px 12px}h1{font-size:17px;font-weight:450}
 table{width:100%}td{white-space:nowrap}th.number{white-space:normal}
 td:is(:nth-child(2),:nth-child(3),:nth-child(5)){white-space:normal}
-td:nth-child(5){min-width:12em;font-weight:650}li{padding:3px 0}
+td:nth-child(3){min-width:7.5em}td:nth-child(5){min-width:12em;font-weight:650}li{padding:3px 0}
 .running{color:var(--accent)}table+p{margin-top:8px;font-size:.92em}
 @media(max-width:1200px){table,tbody{display:block}thead,td:empty{display:none}
 tr{display:flex;flex-wrap:wrap;gap:2px 14px;padding:8px 0}tr+tr{border-top:1px solid var(--line)}
-td{min-width:0;padding:0;border:0}td:nth-child(5){flex-basis:100%}td.number::before{content:attr(data-name) " ";color:var(--soft)}}`;
+td,td:nth-child(3){min-width:0;padding:0;border:0}td:nth-child(5){flex-basis:100%}td.number::before{content:attr(data-name) " ";color:var(--soft)}}`;
 
 /**
  * Returns the table of runs.

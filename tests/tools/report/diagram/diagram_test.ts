@@ -166,29 +166,17 @@ const write = (
   }) as HistoryEntry;
 
 Deno.test("conflict chart: operations are bars in the order of their requests, and the first is red", () => {
-  assertEquals(
-    conflictChart([write(2, 5, Infinity, "info"), write(1, 1, 1, "fail")])
-      .split("\n"),
-    [
-      '<svg viewBox="0 0 900 150" font-size="14"><line x1="130" x2="130" y1="0" y2="114" stroke="var(--line)"/><text x="130" y="130" text-anchor="middle" font-size="12">0.0010 s</text>',
-      '<line x1="495" x2="495" y1="0" y2="114" stroke="var(--line)"/><text x="495" y="130" text-anchor="middle" font-size="12">0.0050 s</text>',
-      '<line x1="860" x2="860" y1="0" y2="114" stroke="var(--line)"/><text x="860" y="130" text-anchor="middle" font-size="12">unknown</text>',
-      '<text x="0" y="45">c1 → n0</text>',
-      '<rect data-operation="1" x="130" y="32" width="2" height="16" rx="3" fill="var(--accent)" opacity="1"/>',
-      '<text x="130" y="26" text-anchor="start" fill="var(--accent)">operation 1: the write of 1, refused: &lt;no></text>',
-      '<text x="0" y="97">c1 → n0</text>',
-      '<rect data-operation="2" x="495" y="84" width="365" height="16" rx="3" fill="var(--bad)" opacity="0.4"/>',
-      '<text x="860" y="78" text-anchor="end" fill="var(--bad)">operation 2: the write of 1, outcome unknown</text></svg>',
-    ],
-  );
-});
-
-Deno.test("conflict chart: crowded times alternate between two heights", () => {
-  const heights = (count: number) => {
-    const operations = Array.from({ length: count }, (_, i) => write(i, i, i));
-    return new Set(
-      all(conflictChart(operations), /y="(\d+)" text-anchor="middle"/g),
-    ).size;
-  };
-  assertEquals([heights(11), heights(12)], [1, 2]);
+  const { text } = conflictChart([
+    write(2, 5, Infinity, "info"),
+    write(1, 1, 1, "fail"),
+  ]);
+  assertEquals(text.split(/\n|(?=<div)/), [
+    '<div class="conflict" style="--gaps:2">',
+    '<div data-operation="1" style="color:var(--accent)">',
+    '<span class="caption" style="--x:0"><span>operation 1: the write of 1, refused: &lt;no> <small class="soft">c1 → n0, from 0.0010 s to 0.0010 s</small></span></span>',
+    '<i class="" style="margin-left:0%;width:0%"></i></div>',
+    '<div data-operation="2" style="color:var(--bad)">',
+    '<span class="caption" style="--x:75"><span>operation 2: the write of 1, outcome unknown <small class="soft">c1 → n0, from 0.0050 s</small></span></span>',
+    '<i class="faded" style="margin-left:50%;width:50%"></i></div></div>',
+  ]);
 });

@@ -49,18 +49,18 @@ Deno.test("charts: latencies have a logarithmic scale, and the colour of their o
     ...quick(6),
   ]);
   assertEquals(tags(Latency, "circle").slice(0, 4), [
-    '<circle cx="60" cy="200" r="2" fill="var(--good)"><title>operation 1, read, n0: 0.0 ms</title></circle>',
-    '<circle cx="480" cy="120" r="2" fill="var(--mark)"><title>operation 1, read, n0: 10.0 ms</title></circle>',
-    '<circle cx="900" cy="0" r="2" fill="var(--bad)"><title>operation 1, read, n0: no reply</title></circle>',
-    '<circle cx="270" cy="80" r="2" fill="var(--bad)"><title>operation 1, read, n0: &lt;crash></title></circle>',
+    '<circle cx="0%" cy="200" r="2" fill="var(--good)"><title>operation 1, read, n0: 0.0 ms</title></circle>',
+    '<circle cx="50%" cy="120" r="2" fill="var(--mark)"><title>operation 1, read, n0: 10.0 ms</title></circle>',
+    '<circle cx="100%" cy="0" r="2" fill="var(--bad)"><title>operation 1, read, n0: no reply</title></circle>',
+    '<circle cx="25%" cy="80" r="2" fill="var(--bad)"><title>operation 1, read, n0: &lt;crash></title></circle>',
   ]);
   assertEquals(tags(Latency, "text"), [
-    '<text x="54" y="164" text-anchor="end">1 ms</text>',
-    '<text x="54" y="124" text-anchor="end">10 ms</text>',
-    '<text x="54" y="84" text-anchor="end">100 ms</text>',
-    '<text x="54" y="44" text-anchor="end">1 s</text>',
-    '<text x="60" y="220">0 s</text>',
-    '<text x="900" y="220" text-anchor="end">2 s</text>',
+    '<text x="-6" y="160" dy="4" text-anchor="end">1 ms</text>',
+    '<text x="-6" y="120" dy="4" text-anchor="end">10 ms</text>',
+    '<text x="-6" y="80" dy="4" text-anchor="end">100 ms</text>',
+    '<text x="-6" y="40" dy="4" text-anchor="end">1 s</text>',
+    '<text class="tick" x="0%" y="222">0 s</text>',
+    '<text class="tick" x="100%" y="222">2 s</text>',
   ]);
 });
 
@@ -77,14 +77,13 @@ Deno.test("charts: throughput counts each second's successes, in front of the fa
   const fault = { kind: "kill", fromUs: 500_000, untilUs: 1_000_000 };
   const { Throughput } = charts([...quick(8), ...others], 2000, [fault]);
   assertEquals(Throughput?.text.split(/\n|(?=<rect|<line)/), [
-    '<div class="wide"><svg viewBox="0 -10 910 240" font-size="12">',
-    '<rect x="270" y="0" width="210" height="200" fill="var(--line)"><title>kill</title></rect>',
-    '<line x1="60" x2="900" y1="0" y2="0" stroke="var(--edge)" stroke-width=".5"/><text x="54" y="4" text-anchor="end">8/s</text>',
-    '<line x1="60" x2="900" y1="200" y2="200" stroke="var(--edge)" stroke-width=".5"/><text x="54" y="204" text-anchor="end">0</text>',
-    '<rect x="60" y="0" width="419" height="200" fill="var(--good)"><title>8/s</title></rect>',
-    '<rect x="480" y="175" width="419" height="25" fill="var(--good)"><title>1/s</title></rect>',
-    '<text x="60" y="220">0 s</text>',
-    '<text x="900" y="220" text-anchor="end">2 s</text></svg></div>',
+    '<div class="plot" style="--label:3ch"><svg height="200" role="img" aria-label="The successful requests in each second">',
+    '<rect class="fault" x="25%" width="25%" height="200"><title>kill</title></rect>',
+    '<line x2="100%" y1="0" y2="0"/><text x="-6" y="0" dy="4" text-anchor="end">8/s</text>',
+    '<line x2="100%" y1="200" y2="200"/><text x="-6" y="200" dy="4" text-anchor="end">0</text>',
+    '<rect x="0%" y="0" width="47.5%" height="200" fill="var(--good)"><title>8/s</title></rect>',
+    '<rect x="50%" y="175" width="47.5%" height="25" fill="var(--good)"><title>1/s</title></rect>',
+    '<text class="tick" x="0%" y="222">0 s</text><text class="tick" x="100%" y="222">2 s</text></svg></div>',
   ]);
 });
 
@@ -105,17 +104,15 @@ const TRAFFIC = {
 
 Deno.test("traffic: each hop's bars start where those above end", () => {
   const { text } = markup`${trafficParts(TRAFFIC)["The paths of values"]}`;
-  assertEquals(text.slice(text.indexOf("<svg")).split(/\n|(?=<rect)/), [
-    '<svg viewBox="0 0 900 48" font-size="12" role="img" aria-label="The hops of the slowest value">',
-    '<text x="0" y="16">n0 → n1</text>',
-    '<rect x="110.0" y="4" width="62.0" height="16" fill="var(--mark)"/>',
-    '<rect x="172.0" y="4" width="93.0" height="16" fill="var(--accent)"/>',
-    '<text x="271.0" y="16">10 ms + 15 ms</text>',
-    '<text x="0" y="40">n1 → n2</text>',
-    '<rect x="265.0" y="28" width="310.0" height="16" fill="var(--mark)"/>',
-    '<rect x="575.0" y="28" width="155.0" height="16" fill="var(--accent)"/>',
-    '<text x="736.0" y="40">50 ms + 25 ms</text></svg></div>',
-  ]);
+  assertEquals(
+    text.match(/n\d → n\d(?=<)|\d+ ms \+ \d+ ms|[-\w]+:[\d.]+%[^"]*/g),
+    [
+      ...["n0 → n1", "10 ms + 15 ms", "--start:0%"],
+      ...["width:10%;color:var(--mark)", "width:15%;color:var(--accent)"],
+      ...["n1 → n2", "50 ms + 25 ms", "--start:25%"],
+      ...["width:50%;color:var(--mark)", "width:25%;color:var(--accent)"],
+    ],
+  );
 });
 
 Deno.test("traffic: a section needs messages, and the chart a route", () => {

@@ -1,11 +1,17 @@
 /** The first screen of reports, and the pages of `gyre serve`, in Chromium. */
 import { doesNotMatch, match } from "node:assert/strict";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { once } from "node:events";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only tests with a browser download it
 import axe from "npm:axe-core@4.14.2";
 import { runsPage } from "../../../../lib/tools/report/pages/runs_page.ts";
+import { answer } from "../../../../lib/tools/report/pages/store_server.ts";
+import { markFinished } from "../../../../lib/tools/report/store/running.ts";
+import { createStore } from "../../../../lib/tools/report/store/store.ts";
 import { plainFaults } from "../../../../lib/tools/runner/trace.ts";
 import { hasBrowser, launch } from "../../../support/browser.ts";
 import { temporaryFolder } from "../../../support/permissions.ts";
@@ -14,11 +20,14 @@ import {
   reportOf,
   SOURCE,
 } from "../../../support/report/reports.ts";
+import { testOn } from "../../../support/report/test_on.ts";
+import { leakReport } from "../../leaks/leak_report.ts";
 import { TimedLogs } from "../../../../lib/tools/report/store/timed_logs.ts";
 import { createNotes } from "../../../../lib/tools/diagnosis/words/note.ts";
 
 const LAPTOP = { width: 1366, height: 768 };
 const PHONE = { width: 390, height: 844 };
+const SMALL_PHONE = { width: 390, height: 720 };
 const COMMANDS = {
   "Repeat this run": "gyre test 3c --bin main.py --seed 1",
   "Look for a short run": "gyre sim 3c --bin main.py",
@@ -36,6 +45,21 @@ async function lostValueReport(source: string | undefined): Promise<string> {
   if (source) Deno.removeSync(file);
   return html;
 }
+
+/** A script that lists the parts of charts that leave their card, have tiny text, or cover a label. */
+const CHART_MISFITS =
+  `[...document.querySelectorAll(".plot, .hops, .conflict")].flatMap((chart) => {
+  const card = chart.closest(".card").getBoundingClientRect();
+  const boxOf = (part) => part.getBoundingClientRect();
+  const labels = [...chart.querySelectorAll("text")].filter((part) => boxOf(part).width > 0);
+  const covers = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  return [
+    ...[...chart.querySelectorAll("circle, rect, polyline, i, span"), ...labels]
+      .filter((part) => boxOf(part).left < card.left || boxOf(part).right > card.right),
+    ...labels.filter((label) => boxOf(label).height < 12 ||
+      labels.some((other) => other !== label && covers(boxOf(label), boxOf(other)))),
+  ].map((part) => part.outerHTML);
+})`;
 
 Deno.test({
   name: "reports in a browser",
@@ -322,6 +346,106 @@ Deno.test({
       }
       assertStringIncludes(await page.locator("main").innerText(), program);
     });
+
+    await t.step("a phone shows the whole of each chart", async () => {
+      const { tested } = await lostValue("");
+      const hops = [1, 2].map((i) => (
+        { m: i, src: "n10", dest: "n24", keptMs: 1500, travelMs: 1000 }
+      ));
+      const route = { value: 5, totalMs: 5000, hops };
+      const traffic = { types: [{ type: "tell", count: 1 }], slowest: route };
+      const summary = { ...tested.summary, traffic: traffic as never };
+      const staleRead = testOn(["-w", "lin-kv"], [
+        { f: "write", key: 0, value: "long ".repeat(9) },
+        { f: "write", key: 0, value: 2 },
+        { f: "read", key: 0, result: "long ".repeat(9) },
+      ]);
+      const reports = [
+        [await reportOf({ ...tested, summary }), 3],
+        [await reportOf(staleRead), 1],
+        [await leakReport(folder), 1],
+      ] as const;
+      for (const [html, count] of reports) {
+        await using page = await open(html, { viewport: SMALL_PHONE });
+        assertEquals(
+          await page.locator(".plot, .hops, .conflict").count(),
+          count,
+        );
+        assertEquals(await page.evaluate(CHART_MISFITS), []);
+        assertEquals(await page.overflow(), 0);
+      }
+    });
+
+    await t.step(
+      "a leak's lines have the colours of their curves",
+      async () => {
+        await using page = await open(await leakReport(folder));
+        const coloursOf = (selector: string, property: string) =>
+          page.evaluate<string[]>(
+            `[...document.querySelectorAll("${selector}")].map((part) => getComputedStyle(part).${property}.match(/rgb.*?\\)/)[0])`,
+          );
+        const curves = await coloursOf("polyline", "stroke");
+        assertEquals(new Set(curves).size, 5);
+        assertEquals(await coloursOf(".line.plotted", "boxShadow"), curves);
+        assertEquals(await coloursOf(".remark b", "color"), curves);
+        assertEquals(await coloursOf(".curve", "color"), curves);
+      },
+    );
+
+    await t.step(
+      "the list has whole names and a running test, and only a served report links to it",
+      async () => {
+        const project = join(folder, "my_project");
+        const { tested: { summary } } = await lostValue("");
+        const names = ["solutions/", "fault_tolerant_broadcast.py"];
+        for (const program of [names.join(""), "."]) {
+          const { directory } = createStore("broadcast", project);
+          const results = { ...summary, kind: "test", program, text: [] };
+          Deno.writeTextFileSync(
+            join(directory, "results.json"),
+            JSON.stringify(results),
+          );
+          Deno.writeTextFileSync(join(directory, "index.html"), report);
+          markFinished(directory);
+        }
+        createStore("broadcast", project);
+        await using server = createServer((request, response) =>
+          answer(join(project, "store"), request, response)
+        ).listen(0, "127.0.0.1");
+        await once(server, "listening");
+        const { port } = server.address() as AddressInfo;
+        await using page = await browser.newPage({ viewport: LAPTOP });
+        await page.goto(`http://127.0.0.1:${port}/`);
+        const column = (n: number) =>
+          page.locator(`td:nth-child(${n})`).allTextContents();
+        assertEquals(await column(2), ["", "my_project", names.join("")]);
+        assertEquals(await column(5), ["running", "failed", "failed"]);
+        await page.getByRole("columnheader", { name: "median stable latency" })
+          .waitFor();
+        for (const viewport of [SMALL_PHONE, LAPTOP]) {
+          await page.setViewportSize(viewport);
+          const linesOfNames = await page.evaluate(
+            `[...document.querySelector("wbr").parentNode.childNodes].filter(({ data }) => data).map((name) => {
+              const range = new Range();
+              range.selectNodeContents(name);
+              return range.getClientRects().length;
+            })`,
+          );
+          assertEquals(linesOfNames, [1, 1]);
+        }
+
+        await page.locator("td:first-child a").last().click();
+        const link = page.getByRole("link", { name: "All runs" });
+        await link.waitFor();
+        const savedFromBrowser = await page.content();
+        await link.click();
+        await page.getByRole("heading", { name: "Stored runs" }).waitFor();
+        for (const html of [report, savedFromBrowser]) {
+          await using file = await open(html);
+          assertEquals(await file.locator("a:visible").count(), 0);
+        }
+      },
+    );
     assertEquals(trouble, []);
   },
 });

@@ -37,12 +37,12 @@ Deno.test("the report has the seed, and a bar for each conflicting operation", a
   const html = await reportOf(testOn(["-w", "lin-kv"], STALE));
   assertStringIncludes(html, "seed 4711");
   const bars = html.matchAll(
-    /data-operation="(\d)" x="(\d+)" y="\d+" width="(\d+)".*? fill="(.*?)"/g,
+    /data-operation="(\d)" style="color:(.*?)"[^]*?margin-left:(.*?);width:(.*?)"/g,
   );
   assertEquals([...bars].map(([, ...fields]) => fields.join(" ")), [
-    "1 130 146 var(--accent)",
-    "2 422 146 var(--accent)",
-    "3 714 146 var(--bad)",
+    "1 var(--accent) 0% 20%",
+    "2 var(--accent) 40% 20%",
+    "3 var(--bad) 80% 20%",
   ]);
   assertStringIncludes(html, "operation 2: the write of &quot;&lt;b>&quot;");
 });
@@ -428,7 +428,7 @@ Deno.test("the report leaves out charts that would show nothing", async () => {
     const html = await reportOf(testOn(["-w", "echo"], steps, { loadMs }));
     return [
       ...html.matchAll(
-        /<h2>(Latency of requests|Throughput)|"end">([\d.]+ s)<\/text><\/svg>/g,
+        /<h2>(Latency of requests|Throughput)|>([\d.]+ s)<\/text><\/svg>/g,
       ),
     ]
       .map(([, title, end]) => title ?? end);

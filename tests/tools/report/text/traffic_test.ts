@@ -256,8 +256,8 @@ Deno.test("the report of a passed run has the types, and draws the slowest value
   });
   assertStringIncludes(html, "with 1 value each; 0 % brought nothing new");
   assertStringIncludes(html, "\n&lt;b>ok ");
-  const [, chart] = /hops of the slowest value">([^]*?)<\/svg>/.exec(html)!;
-  assertEquals(chart!.match(/<rect/g)!.length, 4);
+  const [, chart] = /class="hops">([^]*?)<\/section>/.exec(html)!;
+  assertEquals(chart!.match(/<i /g)!.length, 4);
   match(chart!, />n\d → n0</);
 });
 
