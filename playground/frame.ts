@@ -223,9 +223,20 @@ export interface Verdict {
   said: string;
 }
 
+/** A message that a report blames for the failure of its run. */
+export interface Blamed
+  extends Pick<Flying, "m" | "src" | "dest" | "type" | "sentMs"> {
+  /** The report's words for the message, such as "lacks the value 1". */
+  label: string;
+  /** A time at which the picture shows the message. */
+  seenMs: number;
+}
+
 /** The facts that only the player of recordings needs. */
 export interface Recorded {
   hasLog: boolean;
+  /** The blamed messages, in the order of their sending. */
+  blamed: readonly Blamed[];
   /** Whether a node sends a message to a node or a service. */
   hasPeers: boolean;
   /**

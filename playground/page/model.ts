@@ -45,6 +45,7 @@ export type PanelTab =
   | "diagram"
   | "log"
   | "logs"
+  | "failure"
   | "code";
 
 /** Speeds, in simulated ms per ms. */

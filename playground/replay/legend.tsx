@@ -1,11 +1,13 @@
 /** The legend of a recording. It explains only what the picture can show. */
 import type { VNode } from "preact";
 import { recorded, textFrame } from "../page/model.ts";
+import { listBlamed } from "../views/blamed.ts";
 import {
   ClientEntry,
   Dot,
   FailureEntries,
   PartitionEntry,
+  Ring,
   TypeEntries,
 } from "../views/legend.tsx";
 import { linksOf } from "../views/links.ts";
@@ -27,6 +29,11 @@ export function Legend(): VNode {
       {recorded.value?.hasPeers && <TypeEntries />}
       {hasClients && <ClientEntry text="client ↔ node" />}
       <FailureEntries />
+      {listBlamed().length > 0 && (
+        <li>
+          <Ring colour={error} /> shows the failure
+        </li>
+      )}
       {states.has("down") && (
         <li>
           <Dot colour={error} kind="reply dashed" /> down

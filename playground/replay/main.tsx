@@ -1,7 +1,7 @@
 /**
  * The entry point of the player that a report embeds to show a recorded run.
  */
-import { effect } from "@preact/signals";
+import { computed, effect } from "@preact/signals";
 import { render } from "preact";
 import { startAnimation } from "../page/animation.ts";
 import { listenToKeys } from "../page/keys.ts";
@@ -17,6 +17,7 @@ import {
 } from "../page/model.ts";
 import { seek, tick } from "../page/run.ts";
 import { reportUnhandledErrors } from "../page/trouble.ts";
+import { listBlamed } from "../views/blamed.ts";
 import { chooseTab } from "../views/selection.ts";
 import { arrange } from "../views/stage.ts";
 import { layOutRecording } from "./layout.ts";
@@ -40,6 +41,10 @@ effect(() => {
   // If the nodes only talk to clients, a diagram without clients would be
   // empty.
   if (recorded.value?.hasPeers === false) diagramClients.value = true;
+});
+// This changes only once, with the first frame.
+computed(() => listBlamed().length > 0).subscribe((hasBlamed) => {
+  if (hasBlamed) chooseTab("failure");
 });
 // The log can't show a selected message.
 selected.subscribe((target) => {

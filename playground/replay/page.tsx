@@ -8,6 +8,7 @@ import {
   tab,
   textFrame,
 } from "../page/model.ts";
+import { listBlamed } from "../views/blamed.ts";
 import { Diagram } from "../views/diagram.tsx";
 import { Log } from "../views/log.tsx";
 import { Messages } from "../views/messages.tsx";
@@ -16,6 +17,7 @@ import { Player } from "../views/player.tsx";
 import { chooseTab } from "../views/selection.ts";
 import { layout } from "../views/stage.ts";
 import { Tabs } from "../views/tabs.tsx";
+import { Failure } from "./failure.tsx";
 import { Legend } from "./legend.tsx";
 
 /** The smallest radius of a node that has room for a label, in px. */
@@ -25,6 +27,7 @@ const MIN_LABELLED_RADIUS = 20;
 function listTabs(): [PanelTab, string][] {
   const { hasPeers, hasLog } = recorded.value ?? {};
   const shown: [PanelTab, string][] = [["messages", "Messages"]];
+  if (listBlamed().length > 0) shown.unshift(["failure", "Failure"]);
   const hasClients = (textFrame.value?.clients.length ?? 0) > 0;
   if (hasPeers || hasClients) shown.push(["diagram", "Diagram"]);
   if (hasLog) shown.push(["log", "Log"]);
@@ -49,6 +52,7 @@ function Network(): VNode {
 }
 
 function Details(): VNode {
+  if (tab.value === "failure") return <Failure />;
   if (tab.value === "messages") return <Messages />;
   if (tab.value === "diagram") return <Diagram />;
   const lines = panels.value?.log;

@@ -13,6 +13,8 @@ export interface Recording {
   startMs: number;
   /** The nodes, clients and services involved in the problem. */
   involved?: readonly string[];
+  /** The labels of the messages that the report blames, by their numbers. */
+  labels?: ReadonlyMap<number, string>;
   /** The nodes' log lines, in the order of time. */
   logs?: readonly { atMs: number; node: string; text: string }[];
 }
@@ -21,8 +23,9 @@ export interface Recording {
  * A recording as JSON. JSON has no `Infinity`, so a fault that never ended has
  * `untilUs: null`.
  */
-export interface StoredRecording extends Omit<Recording, "trace"> {
-  messages: readonly SentMessage[];
+export interface StoredRecording extends Omit<Recording, "trace" | "labels"> {
+  /** A blamed message has its label in `blame`. */
+  messages: readonly (SentMessage & { blame?: string })[];
   faults:
     readonly (Omit<CausedFault, "untilUs"> & { untilUs: number | null })[];
 }
@@ -35,5 +38,9 @@ export function withTrace(
     ...fault,
     untilUs: fault.untilUs ?? Infinity,
   }));
-  return { ...rest, trace: toTraceLines(messages, timedFaults) };
+  const labels = new Map<number, string>();
+  for (const [m, { blame }] of messages.entries()) {
+    if (blame !== undefined) labels.set(m, blame);
+  }
+  return { ...rest, labels, trace: toTraceLines(messages, timedFaults) };
 }

@@ -5,7 +5,7 @@
 import { isClient } from "../../lib/testing/causes/messages/message.ts";
 import { isSetUpClient } from "../../lib/testing/maelstrom/clients.ts";
 import type { LinkedRun } from "../../lib/testing/sim/link.ts";
-import type { Frame, NodeState, NodeView } from "../frame.ts";
+import type { Blamed, Frame, NodeState, NodeView } from "../frame.ts";
 import { type LogLine, MAX_LOG_LINES } from "../log_line.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";
 import type { Intervened, Point, Repeated, Session } from "../protocol.ts";
@@ -42,6 +42,7 @@ export class RecordedSession implements Session {
   readonly #services: readonly string[];
   /** Whether any message involves no client. */
   readonly #hasPeers: boolean;
+  readonly #blamed: readonly Blamed[];
   #step = 0;
   #nowMs = 0;
   /**
@@ -52,9 +53,10 @@ export class RecordedSession implements Session {
 
   constructor(recording: Recording) {
     this.#recording = recording;
-    const { nodes, trace } = recording;
+    const { nodes, trace, labels = new Map() } = recording;
     this.#recorder = new Recorder(trace);
     this.#timeline = new Timeline(trace);
+    this.#blamed = this.#timeline.listBlamed(labels);
     for (const message of this.#timeline.messages) {
       const isRequest = isClient(message.src) && !isSetUpClient(message.src);
       if (isRequest) this.#boxes.addRequest(message);
@@ -126,7 +128,11 @@ export class RecordedSession implements Session {
   }
 
   message(m: number): Promise<MessageDetails | undefined> {
-    return Promise.resolve(this.#recorder.message(this.#step, m));
+    // The filter also finds messages that are yet to be sent.
+    return Promise.resolve(
+      this.#recorder.message(this.#step, m) ??
+        this.#recorder.message(this.#lastStep, m),
+    );
   }
 
   cause(): Promise<undefined> {
@@ -135,11 +141,9 @@ export class RecordedSession implements Session {
 
   panels({ messages, drawing, log }: PanelQuery): Promise<Panels> {
     // The legend and the colours are those of the whole recording.
-    const lastStep = this.#timeline.times.length;
+    const lastStep = this.#lastStep;
     return Promise.resolve({
-      messages: messages === undefined
-        ? undefined
-        : this.#recorder.messages(this.#step, messages, MAX_ROWS),
+      messages: messages === undefined ? undefined : this.#messages(messages),
       log: log ? this.#log() : undefined,
       logs: undefined,
       chart: undefined,
@@ -157,6 +161,19 @@ export class RecordedSession implements Session {
       asked: [],
       codeError: undefined,
     });
+  }
+
+  /** Returns the messages so far or, with a filter, the matches in the whole recording. */
+  #messages(filter: string): Panels["messages"] {
+    const lineCount = filter.trim() === "" ? this.#step : this.#lastStep;
+    return this.#recorder.messages(lineCount, filter, MAX_ROWS, {
+      nearLine: this.#step,
+      labels: this.#recording.labels,
+    });
+  }
+
+  get #lastStep(): number {
+    return this.#timeline.times.length;
   }
 
   /** Returns the latest log lines up to the current moment. */
@@ -208,6 +225,7 @@ export class RecordedSession implements Session {
       recorded: {
         hasLog: (this.#recording.logs?.length ?? 0) > 0,
         hasPeers: this.#hasPeers,
+        blamed: this.#blamed,
         senders: this.#boxes.sendersAt(nowMs),
       },
       waitingClients: [],
@@ -248,7 +266,7 @@ export class RecordedSession implements Session {
     const lanes = this.#lanes()
       .filter((id) => seen.has(id) && (showsClients || !isClient(id)));
     if (lanes.length === 0) return "";
-    const types = this.#recorder.types(this.#timeline.times.length);
+    const types = this.#recorder.types(this.#lastStep);
     // Add a start event for each node, which makes the diagram order the nodes
     // by number.
     const starts = this.#recording.nodes

@@ -1,7 +1,7 @@
 /** The messages and faults of a recording, by time. */
 import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
 import type { TraceEvent } from "../../lib/testing/trace/event.ts";
-import type { Cut, Flying, NodeState } from "../frame.ts";
+import type { Blamed, Cut, Flying, NodeState } from "../frame.ts";
 import { classifyError } from "../worker/error_of.ts";
 import { termOf } from "../worker/flying.ts";
 
@@ -114,6 +114,35 @@ export class Timeline {
 
   #findMessage({ m }: TraceEvent): ShownMessage | undefined {
     return m === undefined ? undefined : this.messages[m];
+  }
+
+  /** Returns the messages that have labels, in the order of their sending. */
+  listBlamed(labels: ReadonlyMap<number, string>): Blamed[] {
+    return this.messages.flatMap((message) => {
+      const { m, src, dest, type, sentMs } = message;
+      const label = labels.get(m);
+      if (label === undefined) return [];
+      return {
+        m,
+        src,
+        dest,
+        type,
+        sentMs,
+        label,
+        seenMs: this.#seenMs(message),
+      };
+    });
+  }
+
+  /**
+   * Returns a time at which the picture shows a message on its way, together
+   * with the faults under which it was sent.
+   */
+  #seenMs({ sentMs, untilMs }: ShownMessage): number {
+    const changes = this.#faults.flatMap((fault) => [fault.t, fault.untilMs])
+      .filter((ms) => ms > sentMs);
+    const goneMs = untilMs === Infinity ? sentMs + MIN_FLIGHT_MS : untilMs;
+    return (sentMs + Math.min(goneMs, ...changes)) / 2;
   }
 
   /** Counts the events up to a time, by binary search. */

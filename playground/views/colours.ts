@@ -4,7 +4,7 @@ import {
   COLOURS,
 } from "../../lib/testing/diagram/message_colours.ts";
 import type { NonEmpty } from "../../lib/util/non_empty.ts";
-import type { Flying, NodeState, RpcOutcome } from "../frame.ts";
+import type { NodeState, RpcOutcome } from "../frame.ts";
 import { mix } from "./geometry.ts";
 
 /** The colours of a theme. */
@@ -111,16 +111,12 @@ export function termColours(term: number, { isDark }: Palette): TermColours {
 /** The types of messages, in the order of their colours. */
 export type MessageTypes = readonly string[];
 
-/**
- * Returns the colour of a message's Raft term or, if it has no term, of its
- * type. A reply has the colour of its request.
- */
-export function colourOf(
-  { type, term }: Pick<Flying, "type" | "term">,
+/** Returns the colour of a type of message. A reply has the colour of its request. */
+export function typeColour(
+  type: string,
   types: MessageTypes,
   palette: Palette,
 ): string {
-  if (term !== undefined) return termColours(term, palette).strong;
   const index = Math.max(0, types.indexOf(baseType(type)));
   const colours = palette.isDark ? LIGHTENED : COLOURS;
   return colours[index % colours.length] ?? palette.soft;

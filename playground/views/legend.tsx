@@ -8,7 +8,7 @@ import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { NodeView } from "../frame.ts";
 import { busy, panels, recipe, textFrame, types } from "../page/model.ts";
-import { colourOf, termColours } from "./colours.ts";
+import { termColours, typeColour } from "./colours.ts";
 import { groupOf, groups } from "./groups.ts";
 import { palette } from "./palette.ts";
 import { findLongWait } from "./waiting_client.ts";
@@ -46,7 +46,8 @@ export function Dot(
   return <span class={`dot ${kind}`} style={{ "--of": colour }} />;
 }
 
-function Ring({ colour }: { colour: string }): VNode {
+/** The symbol of a ring around a node or a message. */
+export function Ring({ colour }: { colour: string }): VNode {
   return <span class="ring" style={{ "--of": colour }} />;
 }
 
@@ -59,8 +60,7 @@ export function TypeEntries(
 ): VNode {
   const { nodeTypes = [] } = panels.value ?? {};
   const { soft } = palette.value;
-  const colour = (type: string) =>
-    colourOf({ type, term: undefined }, types.value, palette.value);
+  const colour = (type: string) => typeColour(type, types.value, palette.value);
   const listedTypes = hasTerms ? [] : nodeTypes.slice(0, MAX_TYPES);
   return (
     <>

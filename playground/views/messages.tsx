@@ -5,6 +5,7 @@
 import type { VNode } from "preact";
 import { isClient } from "../../lib/testing/causes/messages/message.ts";
 import { plural } from "../../lib/util/plural.ts";
+import { describeEnds, describeFate } from "../message_words.ts";
 import { goToMessage } from "../page/causes.ts";
 import { formatMs } from "../page/format_ms.ts";
 import {
@@ -18,6 +19,7 @@ import {
 } from "../page/model.ts";
 import { refreshPanels, refreshSelectedMessage } from "../page/run.ts";
 import type { MessageDetails, MessageRow, Panels } from "../panels.ts";
+import { listBlamed } from "./blamed.ts";
 import { RaftMessages } from "./raft_messages.tsx";
 import { selectedMessage } from "./selection.ts";
 
@@ -50,7 +52,7 @@ export function Messages(): VNode {
         Filter
         <input
           type="search"
-          placeholder={`Words to find, such as: ${suggestFilter()}`}
+          placeholder={suggestFilter()}
           value={filter}
           onInput={(event) => {
             filter.value = event.currentTarget.value;
@@ -63,10 +65,12 @@ export function Messages(): VNode {
   );
 }
 
-/** Returns an example of a filter. For a recording, it is a type that occurs there. */
+/** Returns a hint with an example of a filter. For a recording, it is a type that occurs there. */
 function suggestFilter(): string {
   const [firstType = "init"] = types.value;
-  return recorded.value ? firstType : "n1 lost";
+  return recorded.value
+    ? `Search the whole run, such as: ${firstType}`
+    : "Words to find, such as: n1 lost";
 }
 
 function Table({ rows, found, all }: NonNullable<Panels["messages"]>): VNode {
@@ -102,6 +106,8 @@ function Table({ rows, found, all }: NonNullable<Panels["messages"]>): VNode {
       <p class="soft">
         {found < all && `${found} of `}
         {plural(all, "message")}
+        {recorded.value && rows.length < found &&
+          `. The table has the ${rows.length} nearest to this moment.`}
         {showsHiddenClient &&
           ". Clients that aren’t in the picture only start the nodes and test them at the end."}
       </p>
@@ -119,27 +125,34 @@ function hasHiddenClient({ src, dest }: MessageRow): boolean {
   );
 }
 
-function describeFate({ fate, why }: MessageRow): string {
-  return why ? `${fate} (${why})` : fate;
+/** Whether a message is yet to be sent. Only a recording knows such messages. */
+function isAhead({ atMs }: MessageRow): boolean {
+  return recorded.value !== undefined && atMs > (textFrame.value?.nowMs ?? 0);
 }
 
 function Row({ row }: { row: MessageRow }): VNode {
-  const { m, atMs, src, dest, type, fate } = row;
+  const { m, atMs, type, fate } = row;
+  const blamed = listBlamed().find((other) => other.m === m);
   const [, typeStart = type, typeEnd] = LONG_TYPE.exec(type) ?? [];
   const selectRow = () => {
     // Only a message in flight can still be changed through its menu.
     select({ kind: "message", m }, { opensMenu: fate === "on its way" });
     refreshSelectedMessage();
   };
+  const classes = [
+    selectedMessage() === m && "selected",
+    blamed && "blamed",
+    isAhead(row) && "ahead",
+  ];
   return (
-    <tr class={selectedMessage() === m ? "selected" : ""}>
+    <tr class={classes.filter(Boolean).join(" ")}>
       <td class="number">{formatMs(atMs)}</td>
-      <td>{src} → {dest}</td>
+      <td>{describeEnds(row)}</td>
       <td>
         <button
           type="button"
           class="link"
-          aria-label={`${type}, message ${m}, ${src} → ${dest}`}
+          aria-label={`${type}, message ${m}, ${describeEnds(row)}`}
           onClick={selectRow}
         >
           {typeStart}
@@ -149,20 +162,24 @@ function Row({ row }: { row: MessageRow }): VNode {
       </td>
       <td class={fate === "lost" || fate === "garbled" ? "error" : "soft"}>
         {describeFate(row)}
+        {blamed && blamed.label !== fate && <b>{blamed.label}</b>}
       </td>
     </tr>
   );
 }
 
-function SelectedMessage({ message }: { message: MessageDetails }): VNode {
-  const { type, src, dest, atMs, endedMs = Infinity, body } = message;
+/** Shows a message with its body. */
+export function SelectedMessage(
+  { message }: { message: MessageDetails },
+): VNode {
+  const { type, atMs, endedMs = Infinity, body } = message;
   const hasEnded = endedMs < (textFrame.value?.nowMs ?? 0);
   return (
     <section class="selected-message" aria-label="Message">
       <p>
-        <strong>{type}</strong> {src} → {dest}{" "}
+        <strong>{type}</strong> {describeEnds(message)}{" "}
         <span class="soft">{formatMs(atMs)}, {describeFate(message)}</span>{" "}
-        {hasEnded && (
+        {(hasEnded || isAhead(message)) && (
           <button
             type="button"
             class="link"

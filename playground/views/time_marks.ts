@@ -1,11 +1,12 @@
-/** The marks on the time line: changes, faults and the first violation. */
+/** The marks on the time line: changes, faults, the first violation and blamed messages. */
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
-import type { Broken } from "../frame.ts";
+import type { Blamed, Broken } from "../frame.ts";
 import { goToViolation } from "../page/causes.ts";
 import { formatMs } from "../page/format_ms.ts";
 import { interventions, panels, reachedMs, violations } from "../page/model.ts";
 import { seek } from "../page/run.ts";
 import type { PastFault } from "../panels.ts";
+import { describeBlamed, goToBlamed, listBlamed } from "./blamed.ts";
 import { describeChange, describeMoment } from "./change_text.ts";
 import { goToChange } from "./changes.tsx";
 
@@ -38,6 +39,7 @@ export function listMarks(): Mark[] {
       toFaultMark,
     ),
     ...violations.value.slice(0, 1).map(toViolationMark),
+    ...listBlamed().map(toBlamedMark),
   ].sort((a, b) => a.atMs - b.atMs);
 }
 
@@ -72,6 +74,16 @@ function toViolationMark({ event, atMs, said }: Broken): Mark {
     untilMs: atMs,
     text: `the violation: ${said}`,
     go: () => goToViolation(event),
+  };
+}
+
+function toBlamedMark(blamed: Blamed): Mark {
+  return {
+    kind: "violation",
+    atMs: blamed.seenMs,
+    untilMs: blamed.seenMs,
+    text: describeBlamed(blamed),
+    go: () => goToBlamed(blamed),
   };
 }
 

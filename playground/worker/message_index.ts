@@ -5,8 +5,11 @@
 import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
 import type { HistoryEntry } from "../../lib/testing/sim/mod.ts";
 import type { Lost } from "../frame.ts";
+import { describeEnds, describeFate } from "../message_words.ts";
+import { formatMs } from "../page/format_ms.ts";
 import type { Fate, MessageDetails, MessageRow } from "../panels.ts";
 import { classifyError } from "./error_of.ts";
+import { parseFilter, type Searchable } from "./message_filter.ts";
 import { truncate } from "./text.ts";
 import { type SendEvent, withPreVote } from "./trace_event.ts";
 
@@ -38,6 +41,14 @@ interface Sent {
   /** The text of that trace line. */
   json: string;
   endings: Ending[];
+  /** The result of `wordsOf`, once a filter has needed it. */
+  words?: Words;
+}
+
+/** The words of a message that never change, in lower case. */
+interface Words {
+  time: string;
+  text: string;
 }
 
 /** The fields of a client's operation that identify its reply. */
@@ -45,12 +56,20 @@ type Operation = Pick<HistoryEntry, "process" | "node" | "completedAt">;
 
 /** The messages that match a filter. */
 export interface MessageList {
-  /** The latest matching messages, newest first. */
+  /** The matching messages that fit into the table, newest first. */
   rows: MessageRow[];
   /** The number of matching messages. */
   found: number;
   /** The number of messages, whether they match or not. */
   all: number;
+}
+
+/** The options of a search in a recording. */
+export interface ListOptions {
+  /** If not all matches fit, those around this line of the trace are listed, and not the latest. */
+  nearLine?: number;
+  /** Further words that the table shows for some messages, by their numbers. */
+  labels?: ReadonlyMap<number, string> | undefined;
 }
 
 /** Finds messages. A query with a `lineCount` only sees that many lines of the trace. */
@@ -79,15 +98,21 @@ export class MessageIndex {
     return first !== undefined && first.ending.line < lineCount;
   }
 
-  /** Lists the messages whose text or fate contains all words of a filter. */
-  list(lineCount: number, filter: string, maxRows: number): MessageList {
-    const patterns = parseFilter(filter);
+  /** Lists the messages that match all words of a filter, in their row or in their body. */
+  list(
+    lineCount: number,
+    filter: string,
+    maxRows: number,
+    { nearLine = lineCount, labels }: ListOptions = {},
+  ): MessageList {
+    const matches = parseFilter(filter);
     const past = this.#sent.filter(({ line }) => line < lineCount);
-    const matching = patterns.length === 0 ? past : past.filter((sent) => {
-      const text = searchableText(sent, lineCount);
-      return patterns.every((pattern) => pattern.test(text));
-    });
-    const rows = matching.toReversed().slice(0, maxRows)
+    const matching = matches === undefined
+      ? past
+      : past.filter((sent) =>
+        matches(toSearchable(sent, lineCount, labels?.get(sent.m)))
+      );
+    const rows = takeAround(matching, nearLine, maxRows).reverse()
       .map((sent) => toRow(sent, lineCount, MAX_BODY_LENGTH));
     return { rows, found: matching.length, all: past.length };
   }
@@ -205,34 +230,30 @@ function lastEnding({ endings }: Sent, lineCount: number): Ending | undefined {
   return { ...last, why: arrivals === 2 ? "twice" : `${arrivals} times` };
 }
 
-/**
- * Returns the lower-case text that a filter searches: the message without its
- * time and number, followed by its fate.
- */
-function searchableText(sent: Sent, lineCount: number): string {
-  const { fate = IN_FLIGHT, why = "" } = lastEnding(sent, lineCount) ?? {};
+/** Returns up to `count` messages: half of them before a line and half after it, if there are enough. */
+function takeAround(
+  messages: readonly Sent[],
+  line: number,
+  count: number,
+): Sent[] {
+  const before = messages.findLastIndex((sent) => sent.line < line) + 1;
+  const wantedEnd = Math.max(count, before + Math.floor(count / 2));
+  return messages.slice(0, wantedEnd).slice(-count);
+}
+
+function toSearchable(sent: Sent, lineCount: number, label = ""): Searchable {
+  const { time, text } = sent.words ??= wordsOf(sent);
+  const { fate = IN_FLIGHT, why } = lastEnding(sent, lineCount) ?? {};
+  const state = `${describeFate({ fate, why })} ${label}`.toLowerCase();
+  return { time, texts: [text, state] };
+}
+
+function wordsOf(sent: Sent): Words {
+  const event = parse(sent);
   // A search for "preVote" must not find real votes.
   const json = withPreVote(sent.json).replace('"preVote":false', "");
   // The time and the number precede "src" in a trace line.
   const message = json.slice(json.indexOf('"src"'));
-  return `${message} ${fate} ${why}`.toLowerCase();
-}
-
-/** Returns a pattern for each word of a filter. */
-function parseFilter(filter: string): RegExp[] {
-  // The page shows JSON with spaces after colons and commas, but the trace has none.
-  const compact = filter.toLowerCase().replace(/([:,])\s+/g, "$1");
-  const words = compact.split(/\s+/).filter((word) => word !== "");
-  return words.map(createWordPattern);
-}
-
-function createWordPattern(word: string): RegExp {
-  // "1" matches neither "21" nor "n1", nor the id of a message.
-  const isNumber = /^\d+$/.test(word);
-  const before = isNumber ? '(?<!\\w|"msg_id":|"in_reply_to":)' : "";
-  // "n1" doesn't match "n10".
-  const after = /\d$/.test(word) ? "(?!\\d)" : "";
-  // "a,b" also matches "a, b", because strings in the trace keep their spaces.
-  const parts = word.split(/(?<=[:,])/).map((part) => RegExp.escape(part));
-  return new RegExp(before + parts.join(" *") + after);
+  const text = `${describeEnds(event)} ${shownTypeOf(event.body)} ${message}`;
+  return { time: formatMs(event.t), text: text.toLowerCase() };
 }

@@ -5,7 +5,11 @@ import type { Elected, Frame, Lost } from "../frame.ts";
 import type { Chart, MessageDetails, PastFault } from "../panels.ts";
 import { createChart } from "./chart.ts";
 import { type Leak, LeakFinder, type LeakQuery } from "./leaks.ts";
-import { MessageIndex, type MessageList } from "./message_index.ts";
+import {
+  type ListOptions,
+  MessageIndex,
+  type MessageList,
+} from "./message_index.ts";
 import { Spans } from "./spans.ts";
 import { StoredNumber } from "./stored_number.ts";
 import { parseEvent, type TraceEvent } from "./trace_event.ts";
@@ -124,9 +128,19 @@ export class Recorder {
     return new Set(this.#updateIndex().traffic.endpoints.within(lineCount));
   }
 
-  /** Returns the latest messages whose text or fate contains all words of a filter. */
-  messages(lineCount: number, filter: string, maxRows: number): MessageList {
-    return this.#updateIndex().messages.list(lineCount, filter, maxRows);
+  /** Returns the messages that match all words of a filter. */
+  messages(
+    lineCount: number,
+    filter: string,
+    maxRows: number,
+    options?: ListOptions,
+  ): MessageList {
+    return this.#updateIndex().messages.list(
+      lineCount,
+      filter,
+      maxRows,
+      options,
+    );
   }
 
   /** Returns a message with its whole body; `undefined` if it has not been sent. */

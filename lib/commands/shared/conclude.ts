@@ -108,7 +108,7 @@ async function withLines(
   const diagnosis = diagnose(run, found, examined);
   const json = { ...resultsOf(run, diagnosis), lines: found.lines };
   const { stored } = result;
-  const nextSteps = await storeLines(run, stored, json, found, context);
+  const nextSteps = await storeLines(run, result, json, found, context);
   return { ...result, json, stored: { ...stored, nextSteps } };
 }
 
@@ -209,11 +209,12 @@ async function withCommandForLines(
  */
 async function storeLines(
   run: ShownRun,
-  { path, nextSteps: earlier }: StoredRun,
+  first: RunResult & { stored: StoredRun },
   json: ResultsJson,
   found: FoundLines,
   { signal, note }: RunContext,
 ): Promise<NextSteps | undefined> {
+  const { path, nextSteps: earlier } = first.stored;
   if (signal.aborted) return earlier;
   const { other: repeat } = found;
   let nextSteps = earlier;
@@ -225,7 +226,11 @@ async function storeLines(
     };
   }
   try {
-    await saveLines(path, run, toConclusion(run, json, nextSteps, path), found);
+    const conclusion = {
+      ...toConclusion(run, json, nextSteps, path),
+      firstDiagnosis: repeat && first.json.diagnosis,
+    };
+    await saveLines(path, run, conclusion, found);
     return nextSteps;
   } catch (error) {
     note(`The lines can't be stored: ${errorMessage(error)}`);

@@ -1,7 +1,7 @@
 /** Paints the messages that are on their way. */
 import { getOrInsert } from "../../../lib/util/get_or_insert.ts";
 import type { Flying } from "../../frame.ts";
-import { colourOf, termColours } from "../colours.ts";
+import { termColours, typeColour } from "../colours.ts";
 import { clamp, distanceBetween, FULL_TURN, type Point } from "../geometry.ts";
 import { DOT_RADIUS, messagePosition } from "../message_place.ts";
 import { type Context, type Picture, setPen, strokeCircle } from "./picture.ts";
@@ -11,6 +11,9 @@ const IMAGE_RADIUS = DOT_RADIUS + 2;
 
 /** The circle around the marked message, in px. */
 const MARK = { radius: DOT_RADIUS + 5, width: 2.5 };
+
+/** The circle around a message that a report blames, in px. */
+const BLAME = { radius: DOT_RADIUS + 9, width: 2.5 };
 
 /** A message with its position. */
 interface PlacedMessage {
@@ -54,7 +57,7 @@ export function placeMessages(
   return { behindNodes, inFront };
 }
 
-/** Paints a dot for each message, and a circle around the marked message. */
+/** Paints a dot for each message, and circles around the marked message and the blamed ones. */
 export function paintMessages(
   ctx: Context,
   picture: Picture,
@@ -75,6 +78,10 @@ export function paintMessages(
     ctx.globalAlpha = message.isCut ? doomedOpacity(message, shownMs) : 1;
     ctx.drawImage(image, corner(at.x), corner(at.y), size, size);
     ctx.globalAlpha = 1;
+    if (frame.recorded?.blamed.some(({ m }) => m === message.m)) {
+      const pen = { colour: palette.error, width: BLAME.width };
+      strokeCircle(ctx, at, BLAME.radius, pen);
+    }
     if (message.m === marked) {
       const pen = { colour: palette.mark, width: MARK.width };
       strokeCircle(ctx, at, MARK.radius, pen);
@@ -94,7 +101,7 @@ function dotColour(
 ): string {
   if (error) return palette.error;
   if (involvesClient) return palette.soft;
-  if (!hasTerms) return colourOf({ type, term }, types, palette);
+  if (!hasTerms) return typeColour(type, types, palette);
   const shownTerm = term ?? frame.nodes.find(({ id }) => id === src)?.term;
   if (shownTerm === undefined) return palette.soft;
   return termColours(shownTerm, palette).strong;

@@ -4,6 +4,12 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { temporaryFolder, test } from "../../support/permissions.ts";
+import { recordingIn } from "../../support/report/served.ts";
+import {
+  BROADCAST,
+  neverTells,
+  observe,
+} from "../../support/source_lines/observed.ts";
 import { endedRun, verdictLines } from "../../support/verdict_lines.ts";
 import { testOn } from "../../support/report/test_on.ts";
 import {
@@ -113,4 +119,28 @@ test("conclude: a run that can't be stored keeps its story, but a search names n
     "Repeat: gyre test 1",
   ]);
   assertEquals(run, undefined);
+});
+
+test("conclude: if the repeat differs, the report's player still marks the first run's own messages", async () => {
+  const first = await observe(BROADCAST, neverTells);
+  const repeat = await observe(`${BROADCAST} --rate 40`, neverTells);
+  const store = createStore("broadcast", temporaryFolder());
+  const { json } = await stepsOf(() => true, {
+    result: first.result,
+    options: first.ended.options,
+    openStore: () => store,
+    observe: () => Promise.resolve(repeat),
+  });
+  assertEquals(json.diagnosis.story.run, "repeat");
+  const report = Deno.readTextFileSync(join(store.directory, "index.html"));
+  const { messages }: { messages: { blame?: string }[] } = JSON.parse(
+    recordingIn(report),
+  );
+  const wrongReply = first.marks.find(({ labels }) =>
+    labels[0]?.kind === "lacks-value"
+  )!;
+  assertEquals(
+    messages.flatMap(({ blame }, index) => blame ? [[index, blame]] : []),
+    [[wrongReply.m - first.result.setUp!.length, wrongReply.labels[0]!.text]],
+  );
 });

@@ -226,7 +226,12 @@ Deno.test("select: details stay only for the same message, and a recording has n
   assertEquals([details.value, menuOpen.value], [undefined, false]);
   select(undefined, { opensMenu: true });
   assertEquals(menuOpen.value, false);
-  page.frame.recorded = { hasLog: false, hasPeers: false, senders: {} };
+  page.frame.recorded = {
+    hasLog: false,
+    hasPeers: false,
+    senders: {},
+    blamed: [],
+  };
   await run.step();
   select({ kind: "node", id: "n0" }, { opensMenu: true });
   assertEquals(menuOpen.value, false);

@@ -595,7 +595,9 @@ Deno.test("pointer: it selects the nearest link, but none in a recording", async
     { kind: "link", src: "n0", dest: "n1" },
     { kind: "link", src: "n0", dest: "n2" },
   ]);
-  await page.show({ recorded: { hasPeers: true, hasLog: false, senders: {} } });
+  await page.show({
+    recorded: { hasPeers: true, hasLog: false, senders: {}, blamed: [] },
+  });
   assertEquals(objectAt({ x, y }), undefined);
 });
 

@@ -1024,12 +1024,14 @@ Deno.test("messages: a recording has its own example for the filter, and no hidd
   const rows = [sampleMessage(1, { src: "c9" })];
   await using page = await RenderedPage.open({
     view: Panel,
-    frame: { recorded: { hasPeers: true, hasLog: false, senders: {} } },
+    frame: {
+      recorded: { hasPeers: true, hasLog: false, senders: {}, blamed: [] },
+    },
     panels: { messages: { rows, found: 1, all: 1 }, types: ["hello"] },
   });
   await page.click("Messages");
   assertEquals(page.attributes("[type=search]", "placeholder"), [
-    "Words to find, such as: hello",
+    "Search the whole run, such as: hello",
   ]);
   assertEquals(page.text(".fill > .soft"), "1 message");
 });

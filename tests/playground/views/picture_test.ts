@@ -3,10 +3,10 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import type { Frame } from "../../../playground/frame.ts";
 import { layOutRecording } from "../../../playground/replay/layout.ts";
 import {
-  colourOf,
   DARK,
   LIGHT,
   termColours,
+  typeColour,
 } from "../../../playground/views/colours.ts";
 import { Flashes } from "../../../playground/views/flashes.ts";
 import {
@@ -315,16 +315,15 @@ Deno.test("colours: terms take turns, replies share their request's, and dark on
     [0, 1, 2, 8].map((term) => termColours(term, LIGHT).strong),
     ["#2f55d4", "#2f55d4", "#0b7a5e", "#2f55d4"],
   );
-  const colour = (type: string, palette = LIGHT, term?: number) =>
-    colourOf({ type, term }, ["a", "b"], palette);
+  const colour = (type: string, palette = LIGHT) =>
+    typeColour(type, ["a", "b"], palette);
   assertEquals([
     colour("a"),
     colour("b"),
     colour("b_ok"),
     colour("new"),
     colour("b", DARK),
-    colour("b", DARK, 2),
-  ], ["#1f6fb4", "#b8860b", "#b8860b", "#1f6fb4", "#d2b263", "#55d0a8"]);
+  ], ["#1f6fb4", "#b8860b", "#b8860b", "#1f6fb4", "#d2b263"]);
 });
 
 /** Returns the contrast of two colours of the form `#rrggbb`, as WCAG defines it. */
@@ -691,7 +690,19 @@ Deno.test("paint: a message's dot shows its type or term, and passes behind othe
     colour({}, [{ term: 2 }]),
     colour({ term: 1 }, [{ term: 2 }]),
     colour({}, [{}, { term: 2 }]),
-  ], ["#0b7a5e", "#2f55d4", "soft"]);
+    // If no node shows a term, the legend lists types.
+    colour({ term: 1 }, []),
+  ], ["#0b7a5e", "#2f55d4", "soft", "#b8860b"]);
+  const rings = (m: number) => {
+    const blamed = [{ ...HELLO, m, label: "lost", seenMs: 0 }];
+    const recorded = { hasLog: false, hasPeers: true, senders: {}, blamed };
+    return shapes({ flying: [HELLO], recorded })
+      .filter((shape) => shape.startsWith("error"));
+  };
+  assertEquals([rings(1), rings(2)], [
+    ["error 2.5px: circle 200,55 r14.5"],
+    [],
+  ]);
   const isLast = (dest: string, shownMs: number) =>
     shapes({ flying: [{ ...HELLO, dest }], nodes: sampleNodes({}, {}, {}) }, {
       shownMs,

@@ -22,7 +22,7 @@ import { RenderedPage } from "./rendered_page.ts";
 // `rendered_page.ts` has loaded its imports with the globals that they need.
 const { Replay } = await import("../../../playground/replay/page.tsx");
 
-const NO_FACTS = { hasPeers: false, hasLog: false, senders: {} };
+const NO_FACTS = { hasPeers: false, hasLog: false, senders: {}, blamed: [] };
 const recorded = (facts: object): Partial<Frame> => ({
   recorded: { ...NO_FACTS, ...facts },
 });
@@ -144,6 +144,55 @@ Deno.test("player: nodes are only images, and the diagram offers clients only as
   assertEquals(page.lines(".fill label"), ["< >with clients"]);
   await page.show({ clients: [] });
   assertEquals(page.lines(".fill label"), []);
+});
+
+const BLAMED = {
+  ...{ m: 7, src: "n0", dest: "n1", type: "tell" },
+  ...{ sentMs: 100, seenMs: 120, label: "lacks the value 1" },
+};
+const ROW = {
+  ...{ m: 7, atMs: 100, src: "n0", dest: "n1", type: "tell", body: "{}" },
+  ...{ isReply: false, error: undefined, why: undefined },
+  fate: "arrived",
+} as const;
+
+Deno.test("player: a blamed message has a button in the first tab, a mark on the time line and an entry in the legend", async () => {
+  await using page = await openPlayer(recorded({ blamed: [BLAMED] }));
+  assertEquals(page.text("[role=tab]"), "[Failure] [Messages]");
+  assertEquals(page.lines(".legend"), ["shows the failure"]);
+  assertEquals(page.attributes(".marks button", "aria-label"), [
+    "Go to tell n0 → n1: lacks the value 1",
+  ]);
+  await page.click("Failure");
+  assertEquals(page.attributes(".failure button", "aria-pressed"), ["false"]);
+  await page.click("100 ms tell n0 → n1 lacks the value 1");
+  assertEquals(model.selected.value, { kind: "message", m: 7 });
+  assertEquals(model.frame.value?.nowMs, 120);
+});
+
+Deno.test("player: the table marks blamed messages and those ahead, and says if it lacks matches", async () => {
+  const lost = { ...BLAMED, m: 6, label: "lost" };
+  const frame = { ...recorded({ blamed: [lost, BLAMED] }), nowMs: 100 };
+  await using page = await openPlayer(frame);
+  await page.click("Messages");
+  const rows = [
+    { ...ROW, m: 8, atMs: 101 },
+    ROW,
+    { ...ROW, m: 6, fate: "lost" } as const,
+  ];
+  await page.show(frame, { messages: { rows, found: 3, all: 9 } });
+  assertEquals(page.attributes("tbody tr", "class"), [
+    "ahead",
+    "blamed",
+    "blamed",
+  ]);
+  assertEquals(page.text("td b"), "lacks the value 1");
+  assertEquals(page.text(".fill > p"), "3 of 9 messages");
+  await page.show(frame, { messages: { rows, found: 4, all: 9 } });
+  assertEquals(
+    page.text(".fill > p"),
+    "4 of 9 messages. The table has the 3 nearest to this moment.",
+  );
 });
 
 const TELL = { type: "tell", msg_id: 1 };
@@ -339,6 +388,56 @@ Deno.test("recording: the log has the latest lines, as the nodes' own", async ()
     isOwn: true,
     line: undefined,
   }]);
+});
+
+Deno.test("recording: a blamed message is seen in flight, under the faults of its sending", async () => {
+  const message = (sentMs: number, fields: object) => ({
+    ...{ sentUs: sentMs * 1000, src: "n0", dest: "n1", ...fields },
+    line: JSON.stringify({ body: TELL }),
+  });
+  const session = new RecordedSession(withTrace({
+    nodes: ["n0", "n1"],
+    startMs: 0,
+    messages: [
+      message(0, { arrivedUs: 0 }),
+      message(100, { arrivedUs: 300_000, blame: "slow" }),
+      message(400, { lost: "partition", blame: "at the start of a fault" }),
+      message(490, { lost: "partition", blame: "near its end" }),
+      message(600, { blame: "never arrives" }),
+    ],
+    faults: [{
+      ...{ kind: "partition", nodes: [], drops: { n1: ["n0"] } },
+      ...{ fromUs: 400_000, untilUs: 500_000 },
+    }],
+  }));
+  const { recorded } = await session.load();
+  assertEquals(recorded?.blamed.map(({ m, seenMs }) => [m, seenMs]), [
+    [1, 200],
+    [2, 420],
+    [3, 495],
+    [4, 620],
+  ]);
+  const { messages } = await session.panels({ messages: "Never arrives" });
+  assertEquals(messages?.rows.map(({ m }) => m), [4]);
+});
+
+Deno.test("recording: a filter searches the whole run, and lists the matches around the current moment", async () => {
+  const session = record(
+    Array.from({ length: 1000 }, (_, m) => send(m, m, "n0", "n1", TELL)),
+  );
+  const listAt = async (atMs: number, filter: string) => {
+    await session.seek({ atMs });
+    const { messages } = await session.panels({ messages: filter });
+    const { rows, found } = messages!;
+    return [rows[0]?.m, rows.at(-1)?.m, found];
+  };
+  assertEquals([
+    await listAt(499, " "),
+    await listAt(499, "tell"),
+    await listAt(950, "tell"),
+    await listAt(0, "tell"),
+  ], [[499, 300, 500], [599, 400, 1000], [999, 800, 1000], [199, 0, 1000]]);
+  assertEquals((await session.message(999))?.atMs, 999);
 });
 
 Deno.test("recording: its worker reports that it is alive, and answers each call with its result or its error", async () => {

@@ -546,3 +546,30 @@ Deno.test("step: its first cause is described, with what was sent", () => {
     "No message is sent in this step.",
   ]);
 });
+
+Deno.test("recorder: a filter finds the words of the table: times, directions and states", () => {
+  const recorder = record(
+    send(120, 0, "n0", "n1", { type: "tell", text: "a->b" }),
+    lost(120, 0, "partition"),
+    send(1120, 1, "n1", "n0", { type: "tell", text: "took 5 ms" }),
+    send(12_500, 2, "n0", "n10", { type: "tell" }),
+  );
+  const expected = {
+    "120 ms n0 → n1 tell lost (partition)": [0],
+    "1120\tms\tn1 → n0\ttell\ton its way": [1],
+    "n0->n1": [0],
+    "→ n0": [1],
+    "n0 →": [2, 0],
+    "a->b": [0],
+    "12.50 s": [2],
+    "12.50": [2],
+    "5 ms": [1],
+    "120": [],
+    "20 ms": [],
+    '"text": ': [1, 0],
+  };
+  for (const [filter, numbers] of Object.entries(expected)) {
+    const { rows } = recorder.messages(4, filter, 9);
+    assertEquals(rows.map(({ m }) => m), numbers, filter);
+  }
+});

@@ -11,6 +11,7 @@ import type { LogLine } from "../../diagnosis/words/log_lines.ts";
 import { readAsset } from "../../process/assets.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
+import { findBlamed } from "./blamed.ts";
 import { compressRecording, record, type TimeRange } from "./recording.ts";
 import type { Hide } from "../secrets/hider.ts";
 
@@ -28,7 +29,8 @@ export function playerPart(
     return "<p>The player could not be built. In a clone, the first build needs access to an npm registry.</p>";
   }
   const { startMs, lanes } = focusOf(result, diagnosis);
-  const recording = record(result, logs, startMs, hide);
+  const blamed = findBlamed(result, diagnosis);
+  const recording = record(result, logs, startMs, hide, blamed);
   // The browser turns this into a trace, so that the test needn't wait for that.
   const data = compressRecording({
     nodes: nodeIds,
@@ -38,7 +40,9 @@ export function playerPart(
     involved: lanes,
     logs: recording.logs,
   });
-  const leftOut = recording.range ? ` ${describeCut(recording.range)}` : "";
+  const leftOut = recording.range
+    ? ` ${describeCut(recording.range, blamed.size > 0)}`
+    : "";
   const total = formatThousands(diagnosis.counts.internal);
   return `<p>The nodes exchanged ${total} messages with each other and with services.
 Press Play to watch them, and the clients' requests and replies. Even the fastest message is shown for 40 ms.${leftOut}</p>
@@ -47,9 +51,13 @@ Press Play to watch them, and the clients' requests and replies. Even the fastes
 <script type="text/plain" id="recording">${data}</script>`;
 }
 
-function describeCut({ fromUs, untilUs }: TimeRange): string {
+function describeCut(
+  { fromUs, untilUs }: TimeRange,
+  hasBlamed: boolean,
+): string {
   const [from, to] = [fromUs, untilUs].map((us) => (us / 1e6).toFixed(1));
-  return `The player has only those from ${from} to ${to} s; the others would make this page too large.`;
+  const extra = hasBlamed ? ", and those of the failure" : "";
+  return `The player has only those from ${from} to ${to} s${extra}; the others would make this page too large.`;
 }
 
 /** Returns the start of a failure, and the nodes, clients and services in it. */

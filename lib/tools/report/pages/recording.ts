@@ -6,6 +6,7 @@ import { type LogLine, logText } from "../../diagnosis/words/log_lines.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { type Hide, hideInJson } from "../secrets/hider.ts";
+import type { BlameLabels } from "./blamed.ts";
 
 /** These limits keep a report small enough for a browser. */
 const MAX_MESSAGES = 20_000;
@@ -27,6 +28,8 @@ interface RecordedMessage
   againUs: number | undefined;
   /** The reason for which the message was lost. */
   lost: string | undefined;
+  /** The label of a blamed message. */
+  blame: string | undefined;
 }
 
 type RecordedLog = Pick<LogLine, "atMs" | "node" | "text">;
@@ -53,20 +56,25 @@ export interface Recording {
  * format.
  *
  * @param startMs The time at which the player opens.
+ * @param blamed The messages to mark. A shortened recording has them even if
+ * they are outside its period.
  */
 export function record(
   { messages, messageCount }: Pick<TestResult, "messages" | "messageCount">,
   logs: readonly LogLine[],
   startMs: number,
   hide: Hide | undefined,
+  blamed: BlameLabels = new Map(),
 ): Recording {
   const kept = selectMessages(messages, startMs * 1000);
   // The run itself may have kept fewer messages than it has counted.
   const isShortened = kept.length < messageCount;
   const range = isShortened ? rangeOf(kept) : undefined;
   const keptLogs = logs.filter(({ atMs }) => !range || isDuring(range, atMs));
+  const shown = new Set([...kept, ...takeFitting([...blamed.keys()])]);
   return {
-    messages: kept.map((message) => recordMessage(message, hide)),
+    messages: messages.filter((message) => shown.has(message))
+      .map((message) => recordMessage(message, blamed.get(message), hide)),
     logs: keptLogs.slice(0, MAX_LOG_LINES).map((log) => recordLog(log, hide)),
     range,
   };
@@ -85,9 +93,14 @@ function selectMessages(
   if (allFit) return messages;
   const first = messages.findIndex(({ sentUs }) => sentUs >= startUs - LEAD_US);
   if (first === -1) return [];
+  return takeFitting(messages.slice(first, first + MAX_MESSAGES));
+}
+
+/** Returns the first messages that have at most `MAX_CHARACTERS` together. */
+function takeFitting(messages: readonly SentMessage[]): SentMessage[] {
   const selected: SentMessage[] = [];
   let characters = 0;
-  for (const message of messages.slice(first, first + MAX_MESSAGES)) {
+  for (const message of messages) {
     characters += message.line.length;
     if (characters > MAX_CHARACTERS) break;
     selected.push(message);
@@ -112,11 +125,13 @@ function isDuring({ fromUs, untilUs }: TimeRange, ms: number): boolean {
 
 function recordMessage(
   message: SentMessage,
+  label: string | undefined,
   hide: Hide | undefined,
 ): RecordedMessage {
   const { sentUs, arrivedUs, againUs, lost, src, dest } = message;
   const line = hide ? hideInJson(message.line, hide) : message.line;
-  return { sentUs, arrivedUs, againUs, lost, src, dest, line };
+  const blame = hide && label !== undefined ? hide(label) : label;
+  return { sentUs, arrivedUs, againUs, lost, src, dest, line, blame };
 }
 
 function recordLog(

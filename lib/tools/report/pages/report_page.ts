@@ -5,7 +5,7 @@
  */
 import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
 import { type Content, Html, markup } from "../../../util/html.ts";
-import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import type { Diagnosed, Diagnosis } from "../../diagnosis/diagnose.ts";
 import type { EndedRun } from "../../diagnosis/examine.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -30,6 +30,8 @@ export interface ReportContext
    * verdict describes that run.
    */
   repeat?: TestResult | undefined;
+  /** The diagnosis from before that second run. The player shows the first run. */
+  firstDiagnosis?: Diagnosis | undefined;
   /** The end of each node's log, by node id. */
   logEnds: Readonly<Record<string, string>>;
 }
@@ -48,7 +50,7 @@ export async function reportPage(
   const player = playerPart(
     result,
     options.nodeIds,
-    diagnosis,
+    context.firstDiagnosis ?? diagnosis,
     logs.lines,
     hide,
   );

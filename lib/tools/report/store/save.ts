@@ -8,7 +8,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import type { Diagnosed, Diagnosis } from "../../diagnosis/diagnose.ts";
 import type { EndedRun } from "../../diagnosis/examine.ts";
 import { storedMark } from "../../diagnosis/marks.ts";
 import type { FoundLines } from "../../diagnosis/story/create_story.ts";
@@ -43,6 +43,8 @@ export interface StorableRun extends EndedRun {
 export interface Conclusion {
   results: StoredResults & Diagnosed;
   commands: Report["commands"];
+  /** The diagnosis of the first run, if the story in `results` describes a repeat. */
+  firstDiagnosis?: Diagnosis | undefined;
 }
 
 /** Returns the contents of `results.json`. Its verdict is as long as the user has asked for. */
@@ -154,13 +156,14 @@ function writeMessagesWithStacks(
 function renderReport(
   directory: string,
   run: StorableRun,
-  { results, commands }: Conclusion,
+  { results, commands, firstDiagnosis }: Conclusion,
   repeat?: TestResult,
 ): Promise<string> {
   return reportPage(results, {
     ...run,
     logEnds: readLogEnds(directory),
     repeat,
+    firstDiagnosis,
     commands: { "Repeat this run": run.repeat, ...commands },
   });
 }

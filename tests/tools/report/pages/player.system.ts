@@ -5,13 +5,14 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gunzipSync } from "node:zlib";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only tests with a browser download it
-import type { Frame, Page } from "npm:playwright-core@1.66.1";
+import type { Frame, Locator, Page } from "npm:playwright-core@1.66.1";
 import { readAsset } from "../../../../lib/tools/process/assets.ts";
 import type { StoredRecording } from "../../../../playground/replay/recording.ts";
 import {
   nodeArguments,
   startGyreTest,
 } from "../../../support/runner/program.ts";
+import { lostValue, reportOf } from "../../../support/report/reports.ts";
 import { hasBrowser, isFirefox, launch } from "../../../support/browser.ts";
 
 /** The frame on a laptop, on one with the browser's bars, and on a phone. */
@@ -99,7 +100,7 @@ async function open(page: Page, recording: StoredRecording): Promise<Frame> {
   await page.evaluate(
     `document.querySelector("iframe").srcdoc = ${JSON.stringify(text)}`,
   );
-  await page.frameLocator("iframe").locator(".messages").waitFor();
+  await page.frameLocator("iframe").locator(".messages, .failure").waitFor();
   return page.frames()[1]!;
 }
 
@@ -290,6 +291,101 @@ inPage(
     assertEquals(lanes.slice(-2), ["n4", "lin-kv"]);
     await player.getByRole("tab", { name: "Log" }).click();
     await player.getByText("started").waitFor();
+  },
+);
+
+/** Returns the colours of a screenshot as CSS, such as "rgb(0, 0, 0)". */
+function coloursIn(page: Page, png: Buffer): Promise<string[]> {
+  return page.evaluate(`(async () => {
+    const bytes = Uint8Array.fromBase64("${png.toString("base64")}");
+    const image = await createImageBitmap(new Blob([bytes]));
+    const context = new OffscreenCanvas(image.width, image.height).getContext("2d");
+    context.drawImage(image, 0, 0);
+    const { data } = context.getImageData(0, 0, image.width, image.height);
+    return [...new Set(new Uint32Array(data.buffer))]
+      .map((pixel) => "rgb(" + [0, 8, 16].map((shift) => pixel >> shift & 255).join(", ") + ")");
+  })()`);
+}
+
+/** Waits until the picture has the colour of a symbol in the legend. Another thread paints it. */
+async function waitForColour(page: Page, symbol: Locator): Promise<void> {
+  const colour: string = await symbol.evaluate((element) =>
+    element.ownerDocument.defaultView.getComputedStyle(element).borderTopColor
+  );
+  const stage = page.frameLocator("iframe").locator(".stage");
+  const deadline = performance.now() + 30_000;
+  while (!(await coloursIn(page, await stage.screenshot())).includes(colour)) {
+    assert(performance.now() < deadline, `the picture lacks ${colour}`);
+  }
+}
+
+inPage(
+  "the dots of a Raft have the colours that the legend gives their types",
+  async (page) => {
+    const types = ["request_vote", "append_entries"];
+    const messages = types.map((type, i) => ({
+      ...{ src: "n0", dest: `n${i + 1}`, sentUs: 0, arrivedUs: 100_000 },
+      line: JSON.stringify({ body: { type, term: 3 } }),
+    }));
+    const player = await open(page, { ...recordingOf(3), messages });
+    for (const type of types) {
+      const entry = player.locator(".legend li", { hasText: type });
+      await waitForColour(page, entry.locator(".dot"));
+    }
+  },
+);
+
+inPage(
+  "a blamed message has a ring in the picture, and its tab fits a phone",
+  async (page) => {
+    await page.setViewportSize({ width: 366, height: 696 });
+    const recording = recordingOf(3);
+    const messages = recording.messages.map((message) =>
+      message.src === "n0" ? { ...message, blame: "<b>".repeat(40) } : message
+    );
+    const player = await open(page, { ...recording, messages });
+    await player.locator(".failure").getByText("<b><b>").waitFor();
+    await waitForColour(page, player.locator(".legend .ring"));
+    assertEquals(await player.evaluate(MISFITS), []);
+  },
+);
+
+inPage(
+  "a report's player leads to each blamed message, and its filter finds any row of the run",
+  async (page) => {
+    const report = join(directory, "report.html");
+    Deno.writeTextFileSync(
+      report,
+      await reportOf((await lostValue("")).tested),
+    );
+    await page.goto(pathToFileURL(report).href);
+    await page.locator("#player").evaluate(
+      (frame, style) => frame.setAttribute("style", style),
+      FILLS_WINDOW,
+    );
+    const player = page.frameLocator("#player");
+    const selected = player.getByLabel("Message", { exact: true });
+    const jumps = player.locator(".failure li button");
+    await jumps.first().waitFor();
+    assertEquals(
+      await jumps.locator("b").allTextContents(),
+      await page.locator(".step.blamed em").allTextContents(),
+    );
+    await jumps.filter({ hasText: "lacks the value" }).click();
+    await selected.getByText('"type": "read_ok"').waitFor();
+    await player.getByRole("tab", { name: "Messages" }).click();
+    const wrongReply = player.locator("tr.blamed", { hasText: "read_ok" });
+    const words = await wrongReply.innerText();
+
+    await player.getByLabel(/^Go to tell .*: lost/).click();
+    await selected.getByText("lost (partition)").waitFor();
+    await wrongReply.waitFor({ state: "detached" });
+    await player.getByLabel("Filter").fill(words.replace(/\s+/g, " "));
+    await player.getByText(/^1 of \d+ messages$/).waitFor();
+    await player.locator("tr.blamed.ahead button").click();
+    await selected.getByText('"type": "read_ok"').waitFor();
+    await selected.getByText("Go to that moment").click();
+    await player.locator("tr.blamed:not(.ahead)").waitFor();
   },
 );
 

@@ -55,3 +55,19 @@ Deno.test("recording: secrets are hidden in logs, strings and numbers, and messa
     "?",
   ]);
 });
+
+Deno.test("recording: a shortened one also has the blamed messages outside its period, with their secrets hidden", () => {
+  const run = runOf(25_000);
+  const blamed = new Map(
+    [24_000, 5, 3000].map((i) => [run.messages[i]!, "key"]),
+  );
+  const hide = (text: string) => text.replace("key", "?");
+  const { messages, range } = record(run, [], 3000, hide, blamed);
+  assertEquals(
+    messages.flatMap(({ sentUs, blame }, m) =>
+      blame ? [[m, sentUs, blame]] : []
+    ),
+    [[0, 5000, "?"], [1001, 3_000_000, "?"], [20_001, 24_000_000, "?"]],
+  );
+  assertEquals(range, { fromUs: 2_000_000, untilUs: 21_999_000 });
+});
