@@ -7,15 +7,17 @@ import { temporaryFolder, test } from "../../support/permissions.ts";
 import { recordingIn } from "../../support/report/served.ts";
 import {
   BROADCAST,
-  neverTells,
+  ignoresPeers,
   observe,
 } from "../../support/source_lines/observed.ts";
+import { programIn } from "../../support/source_lines/program.ts";
 import { endedRun, verdictLines } from "../../support/verdict_lines.ts";
 import { testOn } from "../../support/report/test_on.ts";
 import {
   conclude,
   type ShownRun,
 } from "../../../lib/commands/shared/conclude.ts";
+import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
 import { createStore } from "../../../lib/tools/report/store/store.ts";
 import { TimedLogs } from "../../../lib/tools/report/store/timed_logs.ts";
 import { LateError } from "../../../lib/tools/report/terminal/command_result.ts";
@@ -122,8 +124,19 @@ test("conclude: a run that can't be stored keeps its story, but a search names n
 });
 
 test("conclude: if the repeat differs, the report's player still marks the first run's own messages", async () => {
-  const first = await observe(BROADCAST, neverTells);
-  const repeat = await observe(`${BROADCAST} --rate 40`, neverTells);
+  const first = await observe(BROADCAST, ignoresPeers);
+  const source = `def on_read(request):
+    send(request, values) # read_ok:1
+def on_broadcast(request):
+    send(peer, request) # tell:1
+    send(request, ok) # broadcast_ok:1
+@node.on("tell")
+def on_tell(request):
+    pass
+for line in sys.stdin:
+    dispatch(line) # *:2`;
+  const { stackOf } = programIn(temporaryFolder(), source);
+  const repeat = await observe(`${BROADCAST} --rate 40`, ignoresPeers, stackOf);
   const store = createStore("broadcast", temporaryFolder());
   const { json } = await stepsOf(() => true, {
     result: first.result,
@@ -136,11 +149,12 @@ test("conclude: if the repeat differs, the report's player still marks the first
   const { messages }: { messages: { blame?: string }[] } = JSON.parse(
     recordingIn(report),
   );
-  const wrongReply = first.marks.find(({ labels }) =>
-    labels[0]?.kind === "lacks-value"
-  )!;
+  const { arrows } = diagnose(first.ended).diagnosis.story;
+  const blamed = arrows.filter(({ isBlamed }) => isBlamed).map(({ m }) => m);
+  const setUpCount = first.result.setUp!.length;
+  assertEquals(blamed.length, 2);
   assertEquals(
-    messages.flatMap(({ blame }, index) => blame ? [[index, blame]] : []),
-    [[wrongReply.m - first.result.setUp!.length, wrongReply.labels[0]!.text]],
+    messages.flatMap(({ blame }, index) => blame ? setUpCount + index : []),
+    blamed,
   );
 });

@@ -11,7 +11,12 @@ import {
   failureOf,
   type LeakResult,
 } from "../../../lib/tools/leaks/verdict.ts";
-import { byLine, leak, lineSample, sample } from "./made_up.ts";
+import {
+  byLine,
+  leak,
+  lineSample,
+  sample,
+} from "../../support/leaks/made_up.ts";
 
 const chartsFor = (result: Omit<LeakResult, "log">) =>
   growthCharts({ ...result, log: [] }).map(({ text }) => text);

@@ -10,7 +10,7 @@ import { experiment } from "../../support/leaks/experiment.ts";
 import type { Program } from "../../support/leaks/fake_machine.ts";
 import { PLAIN, programOf } from "../../support/leaks/fake_nodes.ts";
 import { test } from "../../support/permissions.ts";
-import { sample } from "./made_up.ts";
+import { sample } from "../../support/leaks/made_up.ts";
 
 /** Returns the rise of a curve in kB from its first point to its last, in bytes. */
 function riseOf({ points }: Curve): number {

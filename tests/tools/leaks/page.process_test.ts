@@ -10,7 +10,7 @@ import {
   type NoVerdict,
 } from "../../../lib/tools/leaks/verdict.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
-import { leakReport, pageOf } from "./leak_report.ts";
+import { leakReport, pageOf } from "../../support/leaks/leak_report.ts";
 
 /** Whether the report marks the last error in the log of a node that has ended. */
 async function marksCrash(verdict: NoVerdict): Promise<boolean> {

@@ -13,7 +13,12 @@ import {
 import { saveLeaks } from "../../../lib/tools/leaks/report.ts";
 import type { LeakResult } from "../../../lib/tools/leaks/verdict.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
-import { byLine, leak, lineSample, sample } from "./made_up.ts";
+import {
+  byLine,
+  leak,
+  lineSample,
+  sample,
+} from "../../support/leaks/made_up.ts";
 
 const SITE = {
   file: "/missing/a.py",

@@ -16,7 +16,12 @@ import type {
   Verdict,
 } from "../../../lib/tools/leaks/verdict.ts";
 import { progressText, verdictLines } from "../../../lib/tools/leaks/words.ts";
-import { byLine, leak, lineSample, sample } from "./made_up.ts";
+import {
+  byLine,
+  leak,
+  lineSample,
+  sample,
+} from "../../support/leaks/made_up.ts";
 
 const SITE = { name: "Callback", objects: 40, bytes: 4000 };
 const PASS = {

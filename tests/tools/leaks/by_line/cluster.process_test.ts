@@ -17,7 +17,7 @@ import {
   Heap,
   type Host,
 } from "../../../support/leaks/fake_machine.ts";
-import { IN_LIBRARY } from "../made_up.ts";
+import { IN_LIBRARY } from "../../../support/leaks/made_up.ts";
 
 interface Setting {
   /** Called for each request of a client. */

@@ -12,7 +12,11 @@ import { Traffic } from "../../../../lib/tools/leaks/by_line/traffic.ts";
 import type { LeakOptions } from "../../../../lib/tools/leaks/sample.ts";
 import type { GrownSite } from "../../../../lib/tools/leaks/verdict.ts";
 import { messageOf } from "../../../support/runner/records.ts";
-import { held, IN_LIBRARY, lineSample } from "../made_up.ts";
+import {
+  held,
+  IN_LIBRARY,
+  lineSample,
+} from "../../../support/leaks/made_up.ts";
 
 type Question = LineSample["question"];
 const OPTIONS = {

@@ -25,7 +25,11 @@ import {
   growthFloor,
   visibleBytes,
 } from "../../../../lib/tools/leaks/by_line/sensitivity.ts";
-import { held, IN_LIBRARY, lineSample } from "../made_up.ts";
+import {
+  held,
+  IN_LIBRARY,
+  lineSample,
+} from "../../../support/leaks/made_up.ts";
 
 const TASK = { unit: "task" };
 type Changes = Partial<LineSample>;

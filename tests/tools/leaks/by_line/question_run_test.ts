@@ -9,7 +9,11 @@ import { ReplyTrial } from "../../../../lib/tools/leaks/by_line/reply_trial.ts";
 import type { Round } from "../../../../lib/tools/leaks/by_line/rounds.ts";
 import type { LineSample } from "../../../../lib/tools/leaks/by_line/samples.ts";
 import type { LeakOptions } from "../../../../lib/tools/leaks/sample.ts";
-import { held, IN_LIBRARY, lineSample } from "../made_up.ts";
+import {
+  held,
+  IN_LIBRARY,
+  lineSample,
+} from "../../../support/leaks/made_up.ts";
 
 const use = <T>(work: () => T) => work();
 

@@ -13,7 +13,7 @@ import {
   waitOf,
 } from "../../../../lib/tools/leaks/by_line/rounds.ts";
 import type { NoVerdict } from "../../../../lib/tools/leaks/verdict.ts";
-import { lineSample } from "../made_up.ts";
+import { lineSample } from "../../../support/leaks/made_up.ts";
 
 const LOAD = {} as LeakLoad;
 const BUSY = { loses: false, writesToAll: false, writes: 36, reads: 12 };

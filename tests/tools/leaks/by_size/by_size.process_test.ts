@@ -26,7 +26,7 @@ import {
   type Host,
   type Program,
 } from "../../../support/leaks/fake_machine.ts";
-import { sample } from "../made_up.ts";
+import { sample } from "../../../support/leaks/made_up.ts";
 
 const MB = 1e6;
 

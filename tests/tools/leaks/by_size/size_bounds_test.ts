@@ -9,7 +9,7 @@ import {
   judgePlateau,
 } from "../../../../lib/tools/leaks/by_size/rules.ts";
 import type { Sample } from "../../../../lib/tools/leaks/sample.ts";
-import { sample } from "../made_up.ts";
+import { sample } from "../../../support/leaks/made_up.ts";
 
 const MB = 1e6;
 

@@ -21,7 +21,7 @@ import {
   SOURCE,
 } from "../../../support/report/reports.ts";
 import { testOn } from "../../../support/report/test_on.ts";
-import { leakReport } from "../../leaks/leak_report.ts";
+import { leakReport } from "../../../support/leaks/leak_report.ts";
 import { TimedLogs } from "../../../../lib/tools/report/store/timed_logs.ts";
 import { createNotes } from "../../../../lib/tools/diagnosis/words/note.ts";
 
