@@ -8,6 +8,7 @@ import { openPage } from "./page/open.ts";
 import { tick } from "./page/run.ts";
 import { reportUnhandledErrors } from "./page/trouble.ts";
 import { App } from "./views/app.tsx";
+import { keepFocus } from "./views/focus.ts";
 
 reportUnhandledErrors();
 const app = requireElement("app");
@@ -15,6 +16,7 @@ app.replaceChildren();
 render(<App />, app);
 openPage();
 listenToKeys();
+keepFocus();
 // The user has entered another link, or gone back. The page's own changes of the address don't fire this event.
 addEventListener("popstate", openAddress);
 

@@ -19,6 +19,13 @@ const TAKES_TEXT =
 const TAKES_ARROWS =
   `${TAKES_TEXT}, input:not([type=range]), select, [role=tab], [tabindex="0"]`;
 
+/**
+ * A selector for the elements that need Space themselves. Space chooses an answer
+ * in a lesson, and plays once that answer is chosen.
+ */
+const TAKES_SPACE =
+  `${TAKES_TEXT}, [type=checkbox], .guess [aria-pressed=false]`;
+
 interface Shortcut {
   action: () => void;
   /** The action with Shift, if it differs. */
@@ -28,7 +35,7 @@ interface Shortcut {
 }
 
 const SHORTCUTS: Readonly<Record<string, Shortcut>> = {
-  " ": { action: togglePlay, except: `${TAKES_TEXT}, [type=checkbox]` },
+  " ": { action: togglePlay, except: TAKES_SPACE },
   ArrowRight: { action: step, withShift: stepToDecision, except: TAKES_ARROWS },
   ArrowLeft: { action: back, withShift: backToDecision, except: TAKES_ARROWS },
 };
@@ -59,9 +66,8 @@ function onKeyDown(event: KeyboardEvent): void {
  * key is released.
  */
 function onKeyUp(event: KeyboardEvent): void {
-  if (event.key === " " && targetMatches(event, "button, summary")) {
-    event.preventDefault();
-  }
+  if (event.key !== " " || targetMatches(event, TAKES_SPACE)) return;
+  if (targetMatches(event, "button, summary")) event.preventDefault();
 }
 
 function closeMenus(): void {

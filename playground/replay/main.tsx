@@ -18,6 +18,7 @@ import {
 import { seek, tick } from "../page/run.ts";
 import { reportUnhandledErrors } from "../page/trouble.ts";
 import { listBlamed } from "../views/blamed.ts";
+import { keepFocus } from "../views/focus.ts";
 import { chooseTab } from "../views/selection.ts";
 import { arrange } from "../views/stage.ts";
 import { layOutRecording } from "./layout.ts";
@@ -33,6 +34,7 @@ speed.value = 0.1;
 render(<Replay />, document.getElementById("app") ?? document.body);
 seek({ atMs: Number(document.documentElement.dataset["startMs"]) });
 listenToKeys();
+keepFocus();
 effect(() => {
   // The time line marks the faults of the whole recording.
   reachedMs.value = frame.value?.endMs ?? 0;

@@ -1,4 +1,5 @@
 /** Half of the tests in `page/`. They share one build of the playground, and one browser. */
+import "../page/focus.system.ts";
 import "../page/limits.system.ts";
 import "../page/links.system.ts";
 import "../page/network.system.ts";

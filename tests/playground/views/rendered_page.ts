@@ -5,6 +5,7 @@ import { type ComponentType, h, options, render } from "preact";
 import type { LinkedRun } from "../../../lib/testing/sim/link.ts";
 import type { Frame } from "../../../playground/frame.ts";
 import type { Panels } from "../../../playground/panels.ts";
+import { keepFocus } from "../../../playground/views/focus.ts";
 import type { Picture } from "../../../playground/views/paint.ts";
 import { replaced } from "../../support/replaced.ts";
 import { sampleNodes } from "../sample_frames.ts";
@@ -89,6 +90,7 @@ export class RenderedPage extends FakePage {
         Element: window.Element,
         HTMLElement: window.HTMLElement,
         HTMLCanvasElement: window.HTMLCanvasElement,
+        MutationObserver: window.MutationObserver,
         Text: window.Text,
         DOMParser: window.DOMParser,
         AbortController: window.AbortController,
@@ -111,6 +113,7 @@ export class RenderedPage extends FakePage {
         },
       }),
     ];
+    keepFocus();
     const callSession = this.onCall;
     this.onCall = (asked, worker) => {
       if ("name" in asked) return callSession(asked, worker);
