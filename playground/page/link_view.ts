@@ -3,8 +3,9 @@
  * the page shows the run.
  *
  * For example, `@1500..0.25..2..1..830` has the time in ms, the speed, the
- * index of the tab, the sum of the flags, and the number of steps. Zeros at the
- * end are left out. Code that only reads a link's run skips this part.
+ * index of the tab, the sum of the flags, and the number of steps. Without a
+ * number of steps, zeros at the end are left out. Code that only reads a link's
+ * run skips this part.
  */
 import { type PanelTab, SPEEDS } from "./model.ts";
 
@@ -45,13 +46,15 @@ export interface LinkView {
 /** Reads the view at the end of a link. A speed or tab that the page doesn't have is `undefined`. */
 export function parseLinkView(link: string): LinkView {
   const [, text = ""] = VIEW.exec(link) ?? [];
-  const [atMs, speed, tab = 0, flags = 0, step = Infinity] = text
+  // Released links leave out the time if they show the start of the run.
+  const isStart = text.startsWith(SEPARATOR);
+  const [atMs, speed, tab = 0, flags = 0, step] = text
     .split(SEPARATOR)
     .map((number) => number === "" ? undefined : parseFloat(number));
   const wantedSpeed = speed === FULL_SPEED ? Infinity : speed;
   return {
-    atMs,
-    step,
+    atMs: isStart ? 0 : atMs,
+    step: step ?? (isStart ? 0 : Infinity),
     speed: SPEEDS.find((offered) => offered === wantedSpeed),
     tab: TABS[tab],
     isClosed: (flags & FLAGS.isClosed) !== 0,
@@ -64,15 +67,13 @@ export function parseLinkView(link: string): LinkView {
 export function formatLinkView(
   view: LinkView & { atMs: number; speed: number; tab: PanelTab },
 ): string {
-  const roundedMs = Math.round(view.atMs * 1000) / 1000; // to the simulator's µs
-  const time = roundedMs > 0 ? roundedMs : "";
+  const time = Math.round(view.atMs * 1000) / 1000; // to the simulator's µs
   const speed = view.speed === Infinity ? FULL_SPEED : view.speed;
   const flags = (view.isClosed ? FLAGS.isClosed : 0) +
     (view.hasClients ? FLAGS.hasClients : 0) +
     (view.isBroken ? FLAGS.isBroken : 0);
-  // The last step becomes a final zero, which is left out and read as `Infinity`.
-  const step = view.step === Infinity ? 0 : view.step;
-  const optional = [TABS.indexOf(view.tab), flags, step];
-  while (optional.at(-1) === 0) optional.pop();
+  const optional = [TABS.indexOf(view.tab), flags];
+  if (view.step !== Infinity) optional.push(view.step);
+  else while (optional.at(-1) === 0) optional.pop();
   return `@${[time, speed, ...optional].join(SEPARATOR)}`;
 }

@@ -282,3 +282,20 @@ inPage(
     assertEquals(await page.getByLabel("Filter").count(), 0);
   },
 );
+
+inPage("a link to 0 ms stays paused at its step", async (playground) => {
+  const { page } = playground;
+  await playground.button("To the start").click();
+  await page.waitForURL(/@0\.\./);
+  const link = page.url();
+  await page.goto("about:blank");
+  await page.goto(link);
+  await playground.ready();
+  // The worker gives the hash after any search for a violation, which ends with playing.
+  await playground.hash();
+  assertEquals(await playground.button("Pause").count(), 0);
+  assertEquals(await playground.event(), 0);
+}, {
+  hash: `#${await encodeLink(createRun("echo"))}@800..1`,
+  reducedMotion: "no-preference",
+});

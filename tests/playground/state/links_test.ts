@@ -49,6 +49,8 @@ Deno.test("link: each part of the view has its released place and number", () =>
       ["@1.5..0.25..0..2", { hasClients: true }],
       ["@1.5..0.25..0..4", { isBroken: true }],
       ["@1.5..0.25..0..0..830", { step: 830 }],
+      ["@0..0.25", { atMs: 0 }],
+      ["@0..0.25..0..0..0", { atMs: 0, step: 0 }],
     ] as const
   ) {
     const view = { ...plain, ...fields };
@@ -59,11 +61,12 @@ Deno.test("link: each part of the view has its released place and number", () =>
   }
   assertEquals(
     [0, 1.23456].map((atMs) => linkView.formatLinkView({ ...plain, atMs })),
-    ["@..0.25", "@1.235..0.25"],
+    ["@0..0.25", "@1.235..0.25"],
   );
   assertEquals(linkView.parseLinkView("#run@..3..9"), {
     ...plain,
-    atMs: undefined,
+    atMs: 0,
+    step: 0,
     speed: undefined,
     tab: undefined,
   });
@@ -184,6 +187,20 @@ Deno.test("open: a link with a time shows that view, paused", async () => {
     model.diagramClients.value,
     playing.value,
   ], [2, "messages", true, false]);
+});
+
+Deno.test("open: a link to the start stays paused there, also in its released form", async () => {
+  for (const view of ["@0..1..0..0..0", "@..1"]) {
+    await using page = new FakePage();
+    await openAt(page, ECHO, view);
+    assertEquals(page.takeCalls(), [[
+      "load",
+      ECHO,
+      { atMs: 0, step: 0 },
+      undefined,
+    ]]);
+    assertEquals(playing.value, false);
+  }
 });
 
 Deno.test("open: a link without a time goes to its violation, or else plays at a speed for its length", async () => {
