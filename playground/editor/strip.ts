@@ -8,8 +8,8 @@ import { firstSyntaxError, guardLoops, type Place } from "./syntax.ts";
 export interface Script {
   script: string;
   /**
-   * The position of the first apparent syntax error. Browsers don't say where a
-   * syntax error is, so this position is shown if they reject the script.
+   * The position of the first apparent syntax error. Browsers tell only the line
+   * of a syntax error, so this position is shown if they reject the script.
    */
   suspect: Place | undefined;
 }

@@ -6,7 +6,7 @@
  * an "original" (the code of a lesson or a link), or a file that another tab
  * has changed, creates a copy.
  */
-import { computed, effect, signal } from "@preact/signals";
+import { batch, computed, effect, signal } from "@preact/signals";
 import { shortHash } from "../hash.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import { LESSONS } from "../lessons/mod.ts";
@@ -38,14 +38,25 @@ const MAX_FILES = 60;
 /** The prefix of the file name for code that came from a link. */
 const LINK_PREFIX = "From a link: ";
 
+type FilesById = Readonly<Record<string, File>>;
+
+/** The files as the browser's storage has them. */
+const savedFiles = signal<FilesById>(stored("files") ?? {});
 /**
- * The files that the user has edited, by id. They are ordered by their last
- * edit, oldest first.
+ * The files that the user has edited. They are ordered by their last edit,
+ * oldest first.
  */
-const files = signal<Readonly<Record<string, File>>>(
-  stored("files") ?? {},
+const files = signal(savedFiles.value);
+onStored("files", takeFromOtherTab);
+/** The files whose latest code the browser has refused to store. */
+export const unsavedFiles = computed(() =>
+  Object.values(files.value)
+    .filter(({ id, code }) => savedFiles.value[id]?.code !== code)
 );
-onStored<Record<string, File>>("files", (changed) => files.value = changed);
+// The browser asks before it closes a page that has the only copy of some code.
+addEventListener("beforeunload", (event) => {
+  if (unsavedFiles.value.length > 0) event.preventDefault();
+});
 /** The file that the user has edited last. */
 export const lastFile = computed(() => Object.values(files.value).at(-1));
 /** The file in the editor. */
@@ -62,8 +73,7 @@ export const originals = signal<readonly File[]>([]);
 /** All files, for a menu. The file in the editor is listed only once. */
 export const allFiles = computed(() => {
   const all = [...originals.value, file.value, ...Object.values(files.value)];
-  const byId = new Map(all.map((entry) => [entry.id, entry]));
-  return [...byId.values()];
+  return Object.values(byId(all));
 });
 
 /** Opens the code of a lesson or link. */
@@ -287,6 +297,32 @@ function otherFiles(): File[] {
 }
 
 function storeFiles(all: readonly File[]): void {
-  files.value = Object.fromEntries(all.map((entry) => [entry.id, entry]));
-  store("files", files.value);
+  const next = byId(all);
+  batch(() => {
+    files.value = next;
+    if (store("files", next)) savedFiles.value = next;
+  });
+}
+
+/**
+ * Adopts the files that another tab has stored, and keeps this tab's unsaved
+ * ones. An unsaved file that the other tab has changed too becomes a copy.
+ */
+function takeFromOtherTab(theirs: FilesById): void {
+  const kept = unsavedFiles.value.map((mine): File => {
+    if (theirs[mine.id]?.code === savedFiles.value[mine.id]?.code) return mine;
+    const { id, name } = createCopyIdentity(mine.name);
+    // Copies that are made in the same ms need different ids.
+    const copy = { ...mine, id: `${id} of ${mine.id}`, name };
+    if (file.value.id === mine.id) file.value = copy;
+    return copy;
+  });
+  batch(() => {
+    savedFiles.value = theirs;
+    files.value = { ...theirs, ...byId(kept) };
+  });
+}
+
+function byId(all: readonly File[]): FilesById {
+  return Object.fromEntries(all.map((entry) => [entry.id, entry]));
 }

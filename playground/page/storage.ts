@@ -29,11 +29,12 @@ export function onStored<T>(name: string, changed: (data: T) => void): void {
   });
 }
 
-/** Stores data, if storage is available. */
-export function store(name: string, data: unknown): void {
+/** Stores data. Returns `false` if the storage is full or blocked. */
+export function store(name: string, data: unknown): boolean {
   try {
     localStorage.setItem(`gyre ${name}`, JSON.stringify(data));
+    return true;
   } catch {
-    // The page also works without storage.
+    return false;
   }
 }

@@ -29,6 +29,7 @@ import { elementOf } from "./elements.ts";
 import { FileName } from "./file_name.tsx";
 import { Log } from "./log.tsx";
 import { playCode, testCode } from "./run_code.ts";
+import { UnsavedWarning } from "./unsaved.tsx";
 
 /** The prefix of an `<option>` value that creates a file, as in "new echo". */
 const NEW_FILE = "new ";
@@ -47,6 +48,7 @@ export function Code(): VNode {
     <div class="code">
       <Toolbar isLoading={isLoading} />
       <FileName />
+      <UnsavedWarning />
       {isLoading && <p class="soft">Loading the editor…</p>}
       <div class="editor" ref={box} data-workload={file.value.workload} />
       {isInRun && <Problem />}

@@ -196,11 +196,11 @@ async function loadInWorker(run: LinkedRun, to: Point): Promise<Frame> {
   try {
     return await remote.call("load", run, to, script);
   } catch (error) {
-    // Browsers don't say where a syntax error is, so add the position that the
-    // compiler suspects.
+    // Browsers give a syntax error no column. The compiler may know one, and
+    // what is missing.
     const isSyntaxError = error instanceof SessionError &&
-      error.line === undefined && error.message.startsWith("SyntaxError");
-    if (!isSyntaxError) throw error;
+      error.column === undefined && error.message.startsWith("SyntaxError");
+    if (!isSyntaxError || suspect === undefined) throw error;
     throw new SessionError({ message: error.message, ...suspect });
   }
 }

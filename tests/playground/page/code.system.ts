@@ -1319,3 +1319,51 @@ inPage(
     await said.getByText("use “for…of”").waitFor();
   },
 );
+
+inPage(
+  "a syntax error that only the browser finds has its line",
+  async (playground) => {
+    await playground.openEditor();
+    for (
+      const [mistake, shown] of [
+        ["const count = 2;", /^Line 4: SyntaxError: .*count/],
+        ["\n  break;", /^Line 5: SyntaxError: .*break/],
+      ] as const
+    ) {
+      await playground.write(`import type { Node } from "@gyre/node";
+export function setUp(node: Node) {
+  const count = 1;
+  ${mistake}
+}`);
+      await playground.page.locator(".code").getByText(shown).waitFor();
+    }
+  },
+);
+
+inPage(
+  "while the storage is full, a warning offers the unsaved code as a file",
+  async (playground) => {
+    const { page } = playground;
+    await page.evaluate(`
+      for (let size = 2 ** 23; size >= 1; size /= 2) {
+        try { localStorage.setItem("filler " + size, "x".repeat(size)); } catch {}
+      }`);
+    await playground.openEditor();
+    await playground.fill("// precious");
+    const warning = page.getByRole("alert").filter({ hasText: "can’t save" });
+    await warning.waitFor();
+
+    // The warning outlasts a visit to another tab, and to another file.
+    await playground.tab("Overview").click();
+    await playground.openEditor("kafka");
+    const link = warning.getByRole("link", { name: /My echo node/ });
+    const href = decodeURIComponent((await link.getAttribute("href"))!);
+    assertEquals(href.split(",")[1], "// precious");
+
+    await page.evaluate("localStorage.clear()");
+    await playground.fill("// another file");
+    await warning.waitFor({ state: "detached" });
+    const saved = await page.evaluate<string>('localStorage["gyre files"]');
+    assert(saved.includes("// precious"), saved);
+  },
+);

@@ -50,6 +50,18 @@ Deno.test("keys: Space plays once, and doesn't press the button that has the foc
   ], [true, false, false]);
 });
 
+Deno.test("keys: Space presses an answer that is not chosen yet", async () => {
+  await using page = await FakePage.at(10);
+  const target = new FakeElement(".guess [aria-pressed=false]");
+  target.matches = (selectors) =>
+    selectors.includes(target.name) || selectors.startsWith("button");
+  assertEquals([
+    await press(page, " ", { target }),
+    await press(page, " ", { target }, "keyup"),
+    model.playing.value,
+  ], [false, false, false]);
+});
+
 Deno.test("keys: the browser's shortcuts, and elements that need a key, keep it", async () => {
   await using page = await FakePage.at(10);
   for (
@@ -90,11 +102,11 @@ Deno.test("keys: Escape closes the drawer and the menu, and deselects only a mes
 test("storage: data that is missing, corrupt or blocked counts as none", async () => {
   using browser = new FakeBrowser();
   const { store, stored } = await importAgain("storage.ts");
-  store("a", [1]);
+  assertEquals(store("a", [1]), true);
   browser.localStorage.setItem("gyre b", "{");
   assertEquals(["a", "b", "c"].map(stored), [[1], undefined, undefined]);
   browser.localStorage.isBlocked = true;
-  store("a", [2]);
+  assertEquals(store("a", [2]), false);
   assertEquals(stored("a"), undefined);
 });
 

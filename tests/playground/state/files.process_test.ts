@@ -228,3 +228,46 @@ Deno.test("settings: the user's code runs as it last did, despite other workload
   model.lesson.value = retries;
   assertEquals(settingsFor("g-counter", undefined), retries.run);
 });
+
+const unsavedCode = () => files.unsavedFiles.value.map(({ code }) => code);
+
+/** Returns whether the browser would ask before it closes the page. */
+function asksBeforeLeaving(): boolean {
+  return !dispatchEvent(new Event("beforeunload", { cancelable: true }));
+}
+
+Deno.test("files: an edit that the browser refuses is unsaved, until any later edit is stored", async () => {
+  await using page = new FakePage();
+  openFile(sample("a"));
+  edit("saved");
+  openFile(sample("b"));
+  page.localStorage.isBlocked = true;
+  edit("refused");
+  assertEquals([unsavedCode(), asksBeforeLeaving()], [["refused"], true]);
+  page.localStorage.isBlocked = false;
+  openFile(sample("a"));
+  edit("saved again");
+  assertEquals([unsavedCode(), asksBeforeLeaving()], [[], false]);
+  assertEquals(stored(page).b.code, "refused");
+});
+
+Deno.test("files: another tab replaces no unsaved code, and its own work is kept too", async () => {
+  await using page = new FakePage();
+  page.localStorage.isBlocked = true;
+  for (const id of ["a", "b", "c"]) {
+    openFile(sample(id));
+    edit(`my ${id}`);
+  }
+  page.localStorage.isBlocked = false;
+  page.storeElsewhere("gyre files", {
+    b: sample("b", "their b"),
+    c: sample("c", "their c"),
+  });
+  assertEquals(unsavedCode(), ["my a", "my b", "my c"]);
+  assertEquals(files.unsavedFiles.value[0]!.id, "a");
+  edit("my c, edited");
+  assertEquals(
+    Object.values<{ code: string }>(stored(page)).map(({ code }) => code),
+    ["their b", "their c", "my a", "my b", "my c, edited"],
+  );
+});

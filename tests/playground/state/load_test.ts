@@ -139,6 +139,7 @@ Deno.test("failure: a syntax error has a line, whether the editor or only the br
     const [failure, line] of [[{ message: "SyntaxError: x" }, 2], [{
       message: "SyntaxError: x",
       line: 7,
+      column: 1,
     }, 7], [{ message: "TypeError: x" }, undefined]] as const
   ) {
     page.session.load = failWith(failure);
@@ -148,6 +149,13 @@ Deno.test("failure: a syntax error has a line, whether the editor or only the br
       line,
     ]);
   }
+});
+
+Deno.test("failure: a syntax error that the compiler overlooks keeps the browser's line", async () => {
+  await using page = new FakePage();
+  page.session.load = failWith({ message: "SyntaxError: x", line: 2 });
+  await run.begin({ ...OWN, source: "const a = 1;\nconst a = 2;" });
+  assertEquals(codeError.value?.line, 2);
 });
 
 Deno.test("failure: a run that gets stuck returns to its last step in a new worker", async () => {
