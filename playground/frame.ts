@@ -108,16 +108,11 @@ export interface NodeView {
   wallAheadMs: number;
   /**
    * The pending callbacks, ordered by deadline. If there are more than
-   * {@linkcode MAX_RINGS}, only the first is listed.
+   * {@linkcode MAX_RINGS}, only that many are listed, from the first to the last.
    */
   waiting: readonly Waiting[];
   /** The number of pending callbacks. */
   pending: number;
-  /**
-   * A histogram of the pending callbacks' remaining time, with 20 bins. Present
-   * only if there are more than {@linkcode MAX_RINGS} callbacks.
-   */
-  left: readonly number[] | undefined;
   /**
    * The time at which the node next checks for timed-out RPCs, if that is
    * scheduled.
@@ -161,8 +156,8 @@ export interface WaitingClient {
   isLost: boolean;
 }
 
-/** The maximum number of callbacks to show as rings. More of them are shown as a histogram. */
-export const MAX_RINGS = 100;
+/** The maximum number of callbacks to show as rings. More rings would merge. */
+export const MAX_RINGS = 12;
 
 /** One direction of a cut link. */
 export interface Cut {

@@ -299,7 +299,6 @@ function nodeView(id: string, state: NodeState): NodeView {
     wallAheadMs: 0,
     waiting: [],
     pending: 0,
-    left: undefined,
     reaperMs: undefined,
     counts: NO_COUNTS,
     role: undefined,

@@ -12,6 +12,7 @@ import {
   type Size,
 } from "./geometry.ts";
 import { clientDistance, LABEL_HEIGHT, MARGIN } from "./node_size.ts";
+import { placeServices } from "./service_places.ts";
 import { centralClient, homeOf, type Things } from "./things.ts";
 
 /** The vertical strip of the picture that a group occupies, in px. */
@@ -23,8 +24,6 @@ export interface Area {
 /** The nodes of a group, which are on an ellipse. */
 export interface PlacedGroup {
   area: Area;
-  /** Half the height of the ellipse, in px. */
-  halfHeight: number;
   /** The nodes, clockwise from the top. */
   nodes: readonly { id: string; place: Point }[];
 }
@@ -52,21 +51,14 @@ const CLIENT_INSET = 18;
 const MIN_RISE = 0.5;
 /** Nodes have labels below them only in clusters up to this size. Clients must avoid the labels. */
 const MAX_LABELLED = 12;
-/** The height of the box of a service or client, in px. */
+/** The height of the box of a client, in px. */
 const BOX_HEIGHT = 22;
 /**
  * The smallest distance of a box's centre from the top of the picture, in px.
  */
 const BOX_TOP = MARGIN + BOX_HEIGHT / 2;
-/**
- * The radius of the ring on which several services are placed, relative to the
- * nodes' ellipse.
- */
-const SERVICE_RING = 0.4;
-/** The space for the box of a service that also shows a stored value, in px. */
-const SERVICE_SIZE: Size = { width: 70, height: 48 };
 
-/** Shifts the centre of the rings down from the middle of the picture, in px. */
+/** Shifts the middle of the nodes down from the middle of the picture, in px. */
 const MIDDLE_OFFSET = 4;
 
 /** The distance of the outer ring of clients from the picture's border, in px. */
@@ -80,7 +72,7 @@ export function placeAroundNodes(
   things: Things,
   placed: PlacedNodes,
 ): Map<string, Point> {
-  const { clients, services, nodes } = things;
+  const { clients, services } = things;
   const places = placeNodesAndTheirClients(things, placed);
 
   const central = centralClient(things);
@@ -92,17 +84,15 @@ export function placeAroundNodes(
     places.set(id, place);
   }
 
-  const isServiceCentral = services.length === 1 && nodes.length > 1;
-  for (const [index, id] of services.entries()) {
-    const place = isServiceCentral
-      ? centralPlace(placed, places)
-      : servicePlace(index, services.length, placed);
-    places.set(id, place);
-  }
-  return places;
+  const wanted = centralPlace(placed, places);
+  const clientPlaces = clients.flatMap((id) => places.get(id) ?? []);
+  return new Map([
+    ...places,
+    ...placeServices(services, wanted, placed, clientPlaces),
+  ]);
 }
 
-/** Returns the centre of the rings of clients and services. */
+/** Returns the middle of the nodes. */
 function middleOf({ width, height }: Size): Point {
   return { x: width / 2, y: (height - LABEL_HEIGHT) / 2 + MIDDLE_OFFSET };
 }
@@ -117,29 +107,6 @@ function outerRingPlace(turn: number, picture: Size): Point {
   const diameter = Math.min(picture.width, picture.height - LABEL_HEIGHT);
   const radius = diameter / 2 - OUTER_RING_INSET;
   return around(middleOf(picture), { x: radius, y: radius }, turn);
-}
-
-/**
- * Returns the place of service number `index`, from 0. Services are on a ring
- * inside the nodes' ellipse. If there is no single ellipse, they form a column:
- * between the first two groups, or left of the only node.
- */
-function servicePlace(
-  index: number,
-  count: number,
-  placed: PlacedNodes,
-): Point {
-  const { groups: [first, second], height, room } = placed;
-  const middle = middleOf(placed);
-  const pitch = Math.min(SERVICE_SIZE.height, height / count);
-  const y = height / 2 + pitch * (index - (count - 1) / 2);
-  if (second !== undefined) return { x: borderBefore(second), y };
-  if (first?.nodes.length === 1) {
-    const halfWidth = SERVICE_SIZE.width / 2;
-    return { x: Math.max(halfWidth, middle.x - room - halfWidth), y };
-  }
-  const radius = (first?.halfHeight ?? 0) * SERVICE_RING;
-  return around(middle, { x: radius, y: radius }, (index + 0.5) / count);
 }
 
 /** Returns the centres of the nodes, and of the clients that fit beside them. */
@@ -246,8 +213,8 @@ function lineUp(first: Point, rank: number, node: Point, area: Area): Point {
 }
 
 /**
- * Returns the place of the only client or service: in the middle of the nodes,
- * or between the first two groups.
+ * Returns the best place for the only client, or for a service: in the middle of
+ * the nodes, or between the first two groups.
  */
 function centralPlace(
   placed: PlacedNodes,

@@ -12,6 +12,13 @@ export interface Size {
   height: number;
 }
 
+/** An upright rectangle. */
+export interface Box {
+  centre: Point;
+  /** Half its width and half its height, in px. */
+  half: Point;
+}
+
 /** A full circle, in radians. */
 export const FULL_TURN = 2 * Math.PI;
 
@@ -94,6 +101,31 @@ export function distanceFromLine(point: Point, from: Point, to: Point): number {
   const projection = (point.x - from.x) * dx + (point.y - from.y) * dy;
   const nearest = along(from, to, clamp(projection / squaredLength, 0, 1));
   return distanceBetween(point, nearest);
+}
+
+/** Returns the area that two boxes share, in px². */
+export function overlapOf(a: Box, b: Box): number {
+  const shared = (axis: keyof Point) => {
+    const apart = Math.abs(a.centre[axis] - b.centre[axis]);
+    const most = 2 * Math.min(a.half[axis], b.half[axis]);
+    return clamp(a.half[axis] + b.half[axis] - apart, 0, most);
+  };
+  return shared("x") * shared("y");
+}
+
+/** Whether the line segment between `from` and `to` passes through a box. */
+export function crossesBox(
+  from: Point,
+  to: Point,
+  { centre, half }: Box,
+): boolean {
+  const middle = along(from, to, 0.5);
+  const [x, y] = [centre.x - middle.x, centre.y - middle.y];
+  const [dx, dy] = [to.x - middle.x, to.y - middle.y];
+  // They are apart if there is a gap along either axis, or across the line.
+  return Math.abs(x) < half.x + Math.abs(dx) &&
+    Math.abs(y) < half.y + Math.abs(dy) &&
+    Math.abs(x * dy - y * dx) < half.x * Math.abs(dy) + half.y * Math.abs(dx);
 }
 
 /** Returns each pair of items once, in the order of the list. */

@@ -58,8 +58,8 @@ export const MIN_RING_ROOM = 6;
 
 /**
  * Computes the layout. The nodes of each group are on an ellipse, and as large as
- * possible. Services are in the middle, and so is the only client of the workload.
- * Other clients are outside, next to the nodes.
+ * possible. The only client of the workload is in the middle, and other clients
+ * are outside, next to the nodes. Services are as near to the middle as they fit.
  */
 export function layOut(width: number, height: number, things: Things): Layout {
   const hasRoomForClients = things.clients.length <= 1 ||
@@ -129,7 +129,7 @@ function placeCircles(
       id,
       place: around(centre, halfAxes, index / ids.length),
     }));
-    return { area, halfHeight: shape.halfAxisY, nodes };
+    return { area, nodes };
   });
   const cleared = clearLines(
     circles.map(({ nodes }) => nodes.map(({ place }) => place)),

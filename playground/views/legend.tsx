@@ -10,6 +10,7 @@ import type { NodeView } from "../frame.ts";
 import { busy, panels, recipe, textFrame, types } from "../page/model.ts";
 import { termColours, typeColour } from "./colours.ts";
 import { groupOf, groups } from "./groups.ts";
+import { hasPile, PILE_OPACITY } from "./paint/piles.ts";
 import { palette } from "./palette.ts";
 import { findLongWait } from "./waiting_client.ts";
 
@@ -219,19 +220,29 @@ function NodeEntries(
           <Dot colour={soft} kind="reply dashed" /> wants to lead
         </li>
       )}
-      {hasRequestRings && <RequestEntries />}
+      {hasRequestRings && <RequestEntries nodes={nodes} />}
     </>
   );
 }
 
 /** The entries for the rings of a node's requests, and for how they end. */
-function RequestEntries(): VNode {
+function RequestEntries({ nodes }: { nodes: readonly NodeView[] }): VNode {
+  const hasPiles = useHasEverHeld(nodes.some(hasPile));
   const { waiting, rpcOutcome: endings } = palette.value;
   return (
     <>
       <li>
         <Ring colour={waiting} /> request waiting
       </li>
+      {hasPiles && (
+        <li>
+          <span
+            class="pile"
+            style={{ background: waiting, opacity: PILE_OPACITY }}
+          />{" "}
+          more requests
+        </li>
+      )}
       <li>
         <Ring colour={endings.replied} /> answered
       </li>

@@ -40,7 +40,7 @@ const MIDDLE_RADIUS = 22;
 /** The minimum distance of a client's centre from the edge of its node, in px. */
 const CLIENT_GAP = 30;
 /** Half the size of a client's box, in px. */
-const CLIENT_HALF_SIZE = { x: 14, y: 11 };
+export const CLIENT_HALF_SIZE: Point = { x: 14, y: 11 };
 /** The gap between a node's outermost ring and a client's box, in px. */
 const RING_CLEARANCE = 4;
 

@@ -2,6 +2,7 @@
 import { paintMessages, placeMessages } from "./paint/dots.ts";
 import { paintLinks } from "./paint/lines.ts";
 import { paintNode } from "./paint/nodes.ts";
+import { paintPiles } from "./paint/piles.ts";
 import {
   type Context,
   fadingOpacity,
@@ -20,6 +21,7 @@ export function paint(ctx: Context, picture: Picture): void {
   clear(ctx, picture);
   const { behindNodes, inFront } = placeMessages(picture);
   paintLinks(ctx, picture);
+  paintPiles(ctx, picture);
   paintMessages(ctx, picture, behindNodes);
   for (const node of picture.frame.nodes) paintNode(ctx, picture, node);
   paintFlashes(ctx, picture);

@@ -10,9 +10,6 @@ import {
 import { unreadyState } from "./replica.ts";
 import { readShown, toSimulatedMs } from "./shown.ts";
 
-/** The number of bins of a histogram. */
-const BINS = 20;
-
 /** The properties of a run that decide how its nodes are shown. */
 export interface ReplicaOptions {
   /** Whether the nodes are Raft replicas. */
@@ -30,12 +27,9 @@ export function toNodeView(
   const { pending, reapsAtMs } = node;
   const fromClock = (clockMs: number) =>
     toSimulatedMs(clockMs, node, snapshot.nowMs);
-  // Each pending request is a ring that runs out at its deadline. A crowded node
-  // shows a histogram, and a ring only for the next deadline.
-  const isCrowded = pending.length > MAX_RINGS;
-  const rings = isCrowded
-    ? [pending.reduce((a, b) => b.deadlineMs < a.deadlineMs ? b : a)]
-    : pending.toSorted((a, b) => a.deadlineMs - b.deadlineMs || a.id - b.id);
+  const rings = pickRings(
+    pending.toSorted((a, b) => a.deadlineMs - b.deadlineMs || a.id - b.id),
+  );
   const shown = readShown(node, snapshot.nowMs, options);
   return {
     id: node.id,
@@ -50,7 +44,6 @@ export function toNodeView(
       untilMs: fromClock(deadlineMs),
     })),
     pending: pending.length,
-    left: isCrowded ? histogram(pending.map(({ left }) => left)) : undefined,
     reaperMs: reapsAtMs === undefined ? undefined : fromClock(reapsAtMs),
     counts: countsOf(node.stats),
     ...shown,
@@ -73,16 +66,14 @@ function stateOf(
 }
 
 /**
- * Counts fractions from 0 to 1 in bins of equal width. Values outside that
- * range count for the nearest bin.
+ * Returns the callbacks that get a ring. Of too many, it picks evenly spaced
+ * ones, so that the rings show the whole range of deadlines.
  */
-function histogram(fractions: readonly number[]): number[] {
-  const counts: number[] = Array(BINS).fill(0);
-  for (const fraction of fractions) {
-    const bin = Math.max(0, Math.min(BINS - 1, Math.floor(fraction * BINS)));
-    counts[bin] = (counts[bin] ?? 0) + 1;
-  }
-  return counts;
+function pickRings<T>(byDeadline: readonly T[]): readonly T[] {
+  if (byDeadline.length <= MAX_RINGS) return byDeadline;
+  const stride = (byDeadline.length - 1) / (MAX_RINGS - 1);
+  return Array.from({ length: MAX_RINGS }, (_, ring) => ring * stride)
+    .flatMap((position) => byDeadline[Math.round(position)] ?? []);
 }
 
 /**

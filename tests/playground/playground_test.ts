@@ -112,13 +112,15 @@ Deno.test("frame: with a clock at double speed, deadlines arrive in half the tim
   assertEquals(Math.round(untilMs - sinceMs), 1000);
 });
 
-Deno.test("frame: more than a hundred pending RPCs are counted by their remaining time", async () => {
+Deno.test("frame: of many pending RPCs, evenly spaced ones get a ring, from the first deadline to the last", async () => {
   const playback = new Playback({
     ...options,
     setUp: (node) =>
       node.on("echo", () => {
-        for (let i = 0; i <= MAX_RINGS; i++) {
-          node.rpc("nobody", { type: "echo" }, () => {});
+        for (let i = 10 * (MAX_RINGS - 1); i >= 0; i--) {
+          node.rpc("nobody", { type: "echo" }, () => {}, {
+            timeoutMs: 1000 + i,
+          });
         }
         return {};
       }),
@@ -128,10 +130,10 @@ Deno.test("frame: more than a hundred pending RPCs are counted by their remainin
     when: () => frame(playback).nodes.some(({ pending }) => pending > 100),
   });
   const node = frame(playback).nodes.find(({ pending }) => pending > 100)!;
-  const { waiting, left, pending, reaperMs } = node;
-  assertEquals(waiting.map(({ untilMs }) => untilMs), [reaperMs]);
-  assertEquals(left!.reduce((sum, count) => sum + count), pending);
-  assertEquals(left!.at(-1), pending); // just begun
+  assertEquals(
+    node.waiting.map(({ sinceMs, untilMs }) => Math.round(untilMs - sinceMs)),
+    Array.from({ length: MAX_RINGS }, (_, ring) => 1000 + 10 * ring),
+  );
 });
 
 Deno.test("frame: contains each settled RPC exactly once", async () => {
@@ -331,26 +333,17 @@ Deno.test("layout: positions are finite if the picture has no height", () => {
   }
 });
 
-Deno.test("layout: the service or client in the middle doesn't cover the label of the node above it", () => {
-  for (
-    const [count, clients, services] of [
-      [3, ["c1", "c2", "c3"], ["lin-kv"]],
-      [5, ["c1"], []],
-    ] as const
-  ) {
-    const nodes = Array.from({ length: count }, (_, i) => `n${i}`);
-    const things = { nodes, clients, services, groups: [] };
-    for (
-      const [width, height] of [[372, 300], [372, 205], [650, 520]] as const
-    ) {
-      const { places, nodeRadius } = layOut(width, height, things);
-      const name = `${count} nodes, ${width} × ${height}`;
-      const middle = places.get(services[0] ?? clients[0])!;
-      const above = places.get("n0")!;
-      assert(middle.y - above.y - nodeRadius >= 18 + 11, name);
-      const lowest = Math.max(...nodes.map((id) => places.get(id)!.y));
-      assert(middle.y < lowest + nodeRadius, name);
-    }
+Deno.test("layout: the client in the middle doesn't cover the label of the node above it", () => {
+  const nodes = ["n0", "n1", "n2", "n3", "n4"];
+  const things = { nodes, clients: ["c1"], services: [], groups: [] };
+  for (const [width, height] of [[372, 300], [372, 205], [650, 520]] as const) {
+    const { places, nodeRadius } = layOut(width, height, things);
+    const name = `${width} × ${height}`;
+    const middle = places.get("c1")!;
+    const above = places.get("n0")!;
+    assert(middle.y - above.y - nodeRadius >= 18 + 11, name);
+    const lowest = Math.max(...nodes.map((id) => places.get(id)!.y));
+    assert(middle.y < lowest + nodeRadius, name);
   }
 });
 

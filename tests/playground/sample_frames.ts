@@ -19,7 +19,6 @@ export function sampleNode(
     wallAheadMs: 0,
     waiting: [],
     pending: 0,
-    left: undefined,
     reaperMs: undefined,
     counts: countsOf(undefined),
     role: undefined,

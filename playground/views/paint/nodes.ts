@@ -32,17 +32,14 @@ const OUTER_GAP = 2;
 const TIMER_FILL = 0.7;
 const CALLBACK_FILL = 0.66;
 
-/** The thinnest ring and the shortest bar that are still visible, in px. */
+/** The thinnest ring that is still visible, in px. */
 const MIN_RING_WIDTH = 0.4;
-const MIN_BAR_LENGTH = 1.5;
 
 /** The outline of a candidate, or of a node that is off: dash and gap, in px. */
 const DASHES = [4, 4];
 
 /** The angle of the top of a circle, at which rings start. */
 const TOP = -Math.PI / 2;
-/** The part of its sector that a bar of a histogram fills. */
-const BAR_SHARE = 0.82;
 
 /** The band around a node in which its rings are painted. */
 interface Band {
@@ -79,10 +76,8 @@ export function paintNode(
   if (hasCrown) {
     strokeCircle(ctx, centre, nodeRadius + CROWN, { colour: fill, width: 2 });
   }
-  const { timers, left: histogram, waiting: callbacks } = node;
-  if (timers) paintTimers(ctx, picture, band, timers);
-  else if (histogram) paintHistogram(ctx, palette, band, histogram);
-  else paintCallbacks(ctx, picture, band, callbacks);
+  if (node.timers) paintTimers(ctx, picture, band, node.timers);
+  else paintCallbacks(ctx, picture, band, node.waiting);
 }
 
 /**
@@ -140,7 +135,7 @@ function paintTimers(
   }
 }
 
-/** Paints a thin ring for each pending callback. */
+/** Paints a thin ring for each of the given callbacks. */
 function paintCallbacks(
   ctx: Context,
   { palette, shownMs }: Picture,
@@ -162,32 +157,4 @@ function paintCallbacks(
     ctx.arc(x, y, radius, TOP, endAngle(callback, shownMs));
   }
   ctx.stroke();
-}
-
-/**
- * Paints a circular histogram around a node that has too many callbacks for
- * rings. `counts` has the number of callbacks in each range of remaining time.
- */
-function paintHistogram(
-  ctx: Context,
-  palette: Palette,
-  { centre: { x, y }, innerRadius, width }: Band,
-  counts: readonly number[],
-): void {
-  const largest = Math.max(1, ...counts);
-  const sector = FULL_TURN / counts.length;
-  ctx.fillStyle = palette.waiting;
-  for (const [index, count] of counts.entries()) {
-    if (count === 0) continue;
-    const from = TOP + sector * index;
-    const to = from + sector * BAR_SHARE;
-    const length = Math.max(
-      MIN_BAR_LENGTH,
-      (width - OUTER_GAP) * count / largest,
-    );
-    ctx.beginPath();
-    ctx.arc(x, y, innerRadius + length, from, to);
-    ctx.arc(x, y, innerRadius, to, from, true);
-    ctx.fill();
-  }
 }

@@ -1,13 +1,17 @@
 /** Changes to nodes, links and messages in the network. */
 import { assert, assertEquals } from "@std/assert";
 import { encodeLink } from "../../../lib/testing/sim/link.ts";
+import { leak } from "../../../playground/lessons/leak.ts";
 import {
+  crossesBox,
   onTheWay,
+  pairs,
   type Point,
   towards,
 } from "../../../playground/views/geometry.ts";
 import { RAFT_DEMO } from "../../../playground/runs.ts";
 import { SimulatedSession } from "../../../playground/worker/session.ts";
+import { isFirefox } from "../../support/browser.ts";
 import { inPage } from "../in_page.ts";
 import { assertSameHash, type Playground } from "../playground.ts";
 
@@ -518,3 +522,68 @@ inPage(
     await playground.done(0);
   },
 );
+
+inPage(
+  "on a phone, the box “nobody” covers no link",
+  async (playground) => {
+    const box = (await playground.page.locator(".service").boundingBox())!;
+    const half = { x: box.width / 2, y: box.height / 2 };
+    const centre = { x: box.x + half.x, y: box.y + half.y };
+    for (const [a, b] of pairs(["n0", "n1", "n2"])) {
+      const from = await middleOf(playground, a);
+      const to = await middleOf(playground, b);
+      assert(!crossesBox(from, to, { centre, half }), `${a} – ${b}`);
+    }
+  },
+  { hash: "", width: 390, height: 720 },
+);
+
+/** The numbers of RPCs that wait at n0 after 1 s, 2 s and so on. */
+const PILES = [10, 40, 199, 1000];
+const PILES_HASH = `#${await encodeLink({
+  ...leak.run,
+  source: `export function setUp(node, { show }) {
+  show(() => node.pendingCount + " waiting");
+  ${
+    JSON.stringify(PILES)
+  }.forEach((count, index) => node.after(1000 * (index + 1), () => {
+    while (node.nodeId === "n0" && node.pendingCount < count) {
+      node.rpc("nobody", { type: "hello" }, () => {}, { timeoutMs: 60_000 });
+    }
+  }));
+}`,
+})}@100..1`;
+
+for (
+  const colorScheme of isFirefox
+    ? ["light"] as const
+    : ["light", "dark"] as const
+) {
+  inPage(
+    `on a phone, 10, 40, 199 and 1,000 waiting RPCs fill ever more of the picture: ${colorScheme}`,
+    async (playground) => {
+      const { page } = playground;
+      /** Waits until the canvas has at least so many painted pixels, and returns their number. */
+      const painted = async (least: number) => {
+        const count = await page.waitForFunction(`(() => {
+          const shown = document.querySelector(".stage canvas");
+          const ctx = new OffscreenCanvas(shown.width, shown.height).getContext("2d");
+          ctx.drawImage(shown, 0, 0);
+          const { data } = ctx.getImageData(0, 0, shown.width, shown.height);
+          const count = data.filter((value, i) => i % 4 === 3 && value > 50).length;
+          return count >= ${least} && count;
+        })()`);
+        return Number(await count.jsonValue());
+      };
+      let area = 1;
+      for (const [index, count] of PILES.entries()) {
+        await playground.goTo(1000 * (index + 1) + 500);
+        await playground.button(`n0, up, ${count} waiting`).waitFor();
+        area = await painted(1.15 * area);
+      }
+      await page.locator(".network .legend").getByText("more requests")
+        .waitFor();
+    },
+    { hash: PILES_HASH, width: 390, height: 720, colorScheme },
+  );
+}

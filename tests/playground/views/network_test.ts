@@ -1,5 +1,6 @@
 /** The picture of the network: nodes, boxes, menus and the legend. */
 import { assert, assertEquals } from "@std/assert";
+import { MAX_RINGS } from "../../../playground/frame.ts";
 import { RAFT_DEMO } from "../../../playground/runs.ts";
 import { withBreakableFields } from "../../../playground/views/unbroken.ts";
 import { countsOf } from "../../../playground/worker/node_view.ts";
@@ -160,6 +161,17 @@ Deno.test("network: boxes show what clients wait for, and what a store holds", a
     "c1",
     "c2 waits for n1",
   ], { c9: "n2", c8: "n0" }]);
+});
+
+Deno.test("legend: explains the pile once a node has had one", async () => {
+  await using page = await RenderedPage.open();
+  const counts = { ...countsOf(undefined), replied: 1 };
+  const explains = [];
+  for (const pending of [MAX_RINGS, MAX_RINGS + 1, 0]) {
+    await page.show({ nodes: sampleNodes({ counts, pending }, {}, {}) });
+    explains.push(page.lines(".legend").includes("more requests"));
+  }
+  assertEquals(explains, [false, true, true]);
 });
 
 Deno.test("legend: explains only what the run has shown", async () => {

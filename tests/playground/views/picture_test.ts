@@ -1,6 +1,6 @@
 /** The geometry of the network, and what the canvas paints. */
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import type { Frame } from "../../../playground/frame.ts";
+import { type Frame, MAX_RINGS } from "../../../playground/frame.ts";
 import { layOutRecording } from "../../../playground/replay/layout.ts";
 import {
   DARK,
@@ -10,10 +10,14 @@ import {
 } from "../../../playground/views/colours.ts";
 import { Flashes } from "../../../playground/views/flashes.ts";
 import {
+  along,
+  crossesBox,
   distanceBetween,
   distanceFromLine,
   onTheWay,
+  overlapOf,
   pairs,
+  type Point,
   towards,
 } from "../../../playground/views/geometry.ts";
 import {
@@ -21,12 +25,14 @@ import {
   type Layout,
   layOut,
 } from "../../../playground/views/layout.ts";
+import { MAX_LINKED } from "../../../playground/views/links.ts";
 import {
   messageAt,
   messagePosition,
 } from "../../../playground/views/message_place.ts";
 import { nodeLabels } from "../../../playground/views/node_labels.ts";
 import { paint, type Picture } from "../../../playground/views/paint.ts";
+import { serviceHalfSize } from "../../../playground/views/service_places.ts";
 import type { Things } from "../../../playground/views/things.ts";
 import { unbroken } from "../../../playground/views/unbroken.ts";
 import fc from "../../support/fast_check.ts";
@@ -74,11 +80,11 @@ Deno.test("layout: an only client or service is in the middle, and other clients
   );
   assertEquals(
     describe(layOut(600, 460, things(1, 3, { services: ["s"] }))),
-    "radius 36+30; n0 300,234; c1 300,149; c2 336,149; c3 372,149; s 198,230",
+    "radius 36+30; n0 300,234; c1 300,149; c2 336,149; c3 372,149; s 300,356",
   );
   assertEquals(
     describe(layOut(330, 260, things(4, 6, { services: ["s"] }))),
-    "radius 11+9; n0 165,62; c1 165,21; c5 201,21; n1 270,135; c2 306,115; c6 306,89; n2 165,209; c3 201,188; n3 60,135; c4 23,115; s 165,124",
+    "radius 11+9; n0 165,62; c1 165,21; c5 201,21; n1 270,135; c2 306,115; c6 306,89; n2 165,209; c3 201,188; n3 60,135; c4 23,115; s 90,48",
   );
   assertEquals(
     describe(layOut(500, 300, things(2, 2, { homes: { c2: "n1" } }))),
@@ -86,7 +92,7 @@ Deno.test("layout: an only client or service is in the middle, and other clients
   );
   assertEquals(
     describe(layOut(500, 300, things(1, 4, { services: ["s", "t"] }))),
-    "radius 36+30; n0 250,154; c1 250,10; c2 379,139; c3 250,268; c4 121,139; s 148,126; t 148,174",
+    "radius 36+30; n0 250,154; c1 250,10; c2 379,139; c3 250,268; c4 121,139; s 171,272; t 328,272",
   );
   assertEquals(
     describe(layOut(500, 169, things(2, 2))),
@@ -202,6 +208,120 @@ Deno.test("layout: services cover neither a node that is alone nor each other", 
       }
     }
   }
+});
+
+/** The sizes of the picture on phones, tablets and laptops, with and without a lesson. */
+const COMMON_SIZES = [
+  [302, 200],
+  [342, 160],
+  [372, 180],
+  [372, 240],
+  [372, 275],
+  [400, 220],
+  [550, 640],
+  [750, 340],
+  [850, 560],
+  [1400, 850],
+] as const;
+
+/** Whether a point is inside the box of a service. */
+function isInService({ x, y }: Point, id: string, layout: Layout): boolean {
+  const [centre, half] = [layout.places.get(id)!, serviceHalfSize(layout)];
+  return Math.abs(x - centre.x) < half.x && Math.abs(y - centre.y) < half.y;
+}
+
+Deno.test("layout: no box of a service lies on a link between nodes", async () => {
+  const pictures = fc.record({
+    size: fc.constantFrom(...COMMON_SIZES),
+    nodes: fc.integer({ min: 2, max: MAX_LINKED }),
+    hasClients: fc.boolean(),
+    services: fc.integer({ min: 1, max: 3 }),
+    cutOff: fc.nat(2),
+  });
+  await fc.assert(
+    fc.property(pictures, ({ size: [width, height], nodes, ...picture }) => {
+      const all = ids("n", nodes);
+      const groups = [all.slice(0, picture.cutOff), all.slice(picture.cutOff)]
+        .filter((group) => group.length > 0);
+      const services = ids("s", picture.services);
+      const clients = picture.hasClients ? nodes : 0;
+      const layout = layOut(
+        width,
+        height,
+        things(nodes, clients, { services, groups }),
+      );
+      const linked = layout.areas.length > 0 ? groups : [all];
+      for (const [a, b] of linked.flatMap((group) => pairs(group))) {
+        for (let part = 0; part <= 1; part += 0.01) {
+          const point = along(
+            layout.places.get(a)!,
+            layout.places.get(b)!,
+            part,
+          );
+          const covering = services.filter((id) =>
+            isInService(point, id, layout)
+          );
+          assertEquals(covering, [], `${a} – ${b}`);
+        }
+      }
+    }),
+    { numRuns: 300 },
+  );
+});
+
+Deno.test("layout: the box of a service is inside the picture, and covers no node, label or client of a small cluster", () => {
+  for (const [width, height] of COMMON_SIZES) {
+    for (
+      const [nodes, clients] of [[1, 0], [2, 2], [3, 0], [3, 3], [4, 0], [
+        5,
+        0,
+      ]] as const
+    ) {
+      const layout = layOut(
+        width,
+        height,
+        things(nodes, clients, { services: ["s"] }),
+      );
+      const { places, nodeRadius, ringRoom } = layout;
+      const labels = ids("n", nodes).map((id) => places.get(id)!)
+        .map(({ x, y }) => ({ x, y: y + nodeRadius + ringRoom + 12 }));
+      const others = [...places].filter(([id]) => id !== "s").map(([, place]) =>
+        place
+      );
+      const corners = [{ x: -1, y: places.get("s")!.y }, {
+        x: places.get("s")!.x,
+        y: height + 1,
+      }];
+      const covered = [...others, ...labels, ...corners].filter((point) =>
+        isInService(point, "s", layout)
+      );
+      assertEquals(covered, [], `${width} × ${height}, ${nodes} nodes`);
+    }
+  }
+});
+
+Deno.test("geometry: boxes overlap by an area, and lines cross them", () => {
+  const box = { centre: { x: 0, y: 0 }, half: { x: 10, y: 5 } };
+  const small = (x: number, y: number) => ({
+    centre: { x, y },
+    half: { x: 2, y: 1 },
+  });
+  assertEquals(
+    [small(1, 1), small(-11, 5), small(13, 0), small(0, -7)].map((other) =>
+      overlapOf(box, other)
+    ),
+    [8, 1, 0, 0],
+  );
+  const crosses = (x: number, y: number, toX: number, toY: number) =>
+    crossesBox({ x, y }, { x: toX, y: toY }, box);
+  assertEquals(
+    [crosses(-20, 4, 20, 4), crosses(0, 14, 14, 0), crosses(9, 0, 30, 0)],
+    [true, true, true],
+  );
+  assertEquals(
+    [crosses(0, 16, 16, 0), crosses(11, 0, 30, 0), crosses(0, -6, 0, -30)],
+    [false, false, false],
+  );
 });
 
 Deno.test("layout of a recording: services are in a row, and crowded clients are left out", () => {
@@ -643,14 +763,6 @@ Deno.test("paint: a node's disc shows its state, and its rings the time that is 
       "#d93025 3px opacity 0.60: circle 100,50 r22.5",
     ],
   );
-  assertEquals(node({ pending: 200, left: [4, 0, 2, 0.1] }), [
-    "fill background: circle 100,50 r41",
-    "fill #edf0f6: circle 100,50 r20",
-    "soft 1.5px: circle 100,50 r20",
-    "fill waiting: arc r39 from -1.57 by 0.20 arc r23 from -0.28 by -0.20",
-    "fill waiting: arc r31 from 1.57 by 0.20 arc r23 from 2.85 by -0.20",
-    "fill waiting: arc r24.5 from 3.14 by 0.20 arc r23 from 4.42 by -0.20",
-  ]);
   const discs = [{ role: "candidate" }, { term: 2, state: "slow" }, {
     role: "leader",
     state: "down",
@@ -663,6 +775,22 @@ Deno.test("paint: a node's disc shows its state, and its rings the time that is 
     "fill #ffffff; error 1.5px 4,4",
     "fill #f7f8fa; soft 1.5px 4,4",
   ]);
+});
+
+Deno.test("paint: callbacks without a ring form a pile behind the nodes, which visibly grows", () => {
+  const pile = (fields: object) =>
+    /^fill waiting opacity 0.25: .*circle 100,50 r([\d.]+)$/
+      .exec(shapes({ nodes: sampleNodes(fields) })[0]!)?.[1];
+  assertEquals(pile({ pending: MAX_RINGS }), undefined);
+  assertEquals(pile({ pending: 199, timers: [] }), undefined);
+  const room = LAYOUT.nodeRadius + LAYOUT.ringRoom;
+  let before = room;
+  for (const pending of [40, 199, 1000, 5000]) {
+    const radius = Number(pile({ pending }));
+    assert(radius > before + room / 2, `${pending}: ${radius} px`);
+    before = radius;
+  }
+  assert(before < 4 * room, "thousands must fit into the picture");
 });
 
 Deno.test("paint: a message's dot shows its type or term, and passes behind other nodes", () => {
