@@ -48,7 +48,9 @@ interface Sent {
 /** The words of a message that never change, in lower case. */
 interface Words {
   time: string;
-  text: string;
+  /** The sender, the receiver and the type, as the table shows them. */
+  heading: string;
+  json: string;
 }
 
 /** The fields of a client's operation that identify its reply. */
@@ -242,18 +244,20 @@ function takeAround(
 }
 
 function toSearchable(sent: Sent, lineCount: number, label = ""): Searchable {
-  const { time, text } = sent.words ??= wordsOf(sent);
+  const { time, heading, json } = sent.words ??= wordsOf(sent);
   const { fate = IN_FLIGHT, why } = lastEnding(sent, lineCount) ?? {};
   const state = `${describeFate({ fate, why })} ${label}`.toLowerCase();
-  return { time, texts: [text, state] };
+  return { time, texts: [heading, json, state] };
 }
 
 function wordsOf(sent: Sent): Words {
   const event = parse(sent);
   // A search for "preVote" must not find real votes.
   const json = withPreVote(sent.json).replace('"preVote":false', "");
-  // The time and the number precede "src" in a trace line.
-  const message = json.slice(json.indexOf('"src"'));
-  const text = `${describeEnds(event)} ${shownTypeOf(event.body)} ${message}`;
-  return { time: formatMs(event.t), text: text.toLowerCase() };
+  return {
+    time: formatMs(event.t),
+    heading: `${describeEnds(event)} ${shownTypeOf(event.body)}`.toLowerCase(),
+    // The time and the number precede "src" in a trace line.
+    json: json.slice(json.indexOf('"src"')).toLowerCase(),
+  };
 }

@@ -170,6 +170,22 @@ Deno.test("player: a blamed message has a button in the first tab, a mark on the
   assertEquals(model.frame.value?.nowMs, 120);
 });
 
+Deno.test("player: the tab of the failure shows the selected message, with a jump unless the message is in flight", async () => {
+  const frame = recorded({ blamed: [BLAMED] });
+  await using page = await openPlayer(frame);
+  await page.click("Failure");
+  const hasJumpAt = async (nowMs: number) => {
+    await page.show({ ...frame, nowMs });
+    model.details.value = { ...ROW, endedMs: 200 };
+    await page.update();
+    return page.find(".selected-message").textContent.includes("Go to");
+  };
+  assertEquals(
+    [await hasJumpAt(99), await hasJumpAt(150), await hasJumpAt(201)],
+    [true, false, true],
+  );
+});
+
 Deno.test("player: the table marks blamed messages and those ahead, and says if it lacks matches", async () => {
   const lost = { ...BLAMED, m: 6, label: "lost" };
   const frame = { ...recorded({ blamed: [lost, BLAMED] }), nowMs: 100 };

@@ -181,9 +181,9 @@ Deno.test("recorder: a filter finds a text with a space after a comma or a colon
     send(0, 0, "n0", "c1", { type: "error", text: "Oops: one, two" }),
   );
   assertEquals(
-    ["Oops: one, two", '"type": "error"', "one, oops"]
+    ["Oops: one, two", '"type": "error"', "one, oops", "one,two"]
       .map((filter) => recorder.messages(1, filter, 1).found),
-    [1, 1, 0],
+    [1, 1, 0, 1],
   );
 });
 

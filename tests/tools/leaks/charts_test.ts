@@ -154,4 +154,5 @@ Deno.test("charts: each plotted site has its own colour, and only the first site
   };
   assertEquals(coloursFor(leak()), "bad accent mark good violet soft");
   assertEquals(coloursFor(failureOf("")), "accent mark good violet teal soft");
+  assertEquals(groupSites({ verdict: leak() }), []);
 });

@@ -133,6 +133,29 @@ Deno.test("the list hides the values of --env, however the stored command quotes
   }
 });
 
+Deno.test("only damaged results have the colour of a warning, among the runs without a verdict", () => {
+  const states = [
+    { unfinished: "running" },
+    { unfinished: "stopped" },
+    { hasResultsFile: true },
+    {},
+  ] as const;
+  const html = runsPage(
+    states.map((state) => ({
+      workload: "",
+      time: "",
+      results: undefined,
+      ...state,
+    })),
+  );
+  assertEquals(html.match(/(?<=<td class=")\w*(?=" title)/g), [
+    "running",
+    "soft",
+    "unknown",
+    "soft",
+  ]);
+});
+
 Deno.test("the list lets a path wrap only after the name of a folder, and keeps it text", () => {
   assertEquals(
     ["../a_b/<c>.py", "a\\b"].map((program) =>
