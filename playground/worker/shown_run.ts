@@ -45,6 +45,8 @@ export class ShownRun {
    * simulation.
    */
   #past: Snapshot | undefined;
+  /** The simulation's state until it moves. Copying thousands of pending RPCs takes time. */
+  #present: Snapshot | undefined;
 
   /**
    * @param signalAlive Called regularly during long work, to show that the worker
@@ -66,7 +68,8 @@ export class ShownRun {
 
   /** The current state. */
   get state(): Snapshot {
-    return this.#past ?? this.playback.simulation.snapshot();
+    return this.#past ??
+      (this.#present ??= this.playback.simulation.snapshot());
   }
 
   /**
@@ -167,6 +170,7 @@ export class ShownRun {
   /** Discards later states and output. Call it when the run has changed after the current step. */
   forgetLater(): void {
     const { steps } = this.playback.simulation;
+    this.#present = undefined;
     this.#states.forgetAfter(steps - 1);
     this.#output.forgetAfter(steps);
   }
@@ -196,6 +200,7 @@ export class ShownRun {
     try {
       await run();
     } finally { // the user's code may have thrown an error
+      this.#present = undefined;
       this.#output.markComplete(this.playback.simulation.steps);
       this.#ignoreOutput();
     }
@@ -237,8 +242,9 @@ export class ShownRun {
       if (isLate || isNearTarget) this.#states.add(simulation.snapshot());
       if (!isLate) return false;
       // After its deadline, the slice goes on for the steps whose states it keeps.
+      // Large states take long to copy, so that part has a deadline, too.
       stepsLeft--;
-      return stepsLeft < 0;
+      return stepsLeft < 0 || performance.now() >= deadline + SLICE_MS;
     };
   }
 }
