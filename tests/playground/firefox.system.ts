@@ -18,7 +18,7 @@ Deno.test({
     const path = Deno.makeTempFileSync({ suffix: ".html" });
     Deno.writeTextFileSync(path, (await build()).html);
     const file = pathToFileURL(path);
-    const browser = await launchFirefox();
+    await using browser = await launchFirefox();
     const playground = await openPlayground(browser, file);
     const { page } = playground;
 
@@ -49,7 +49,6 @@ Deno.test({
     });
     await assertSameHash(linked, run);
     await linked.close();
-    await browser.close();
     Deno.removeSync(path);
   },
 });

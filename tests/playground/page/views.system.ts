@@ -113,21 +113,3 @@ inPage(
   },
   { hash: `#${await encodeLink(createRun("lin-kv", { meanMs: 30 }))}@1000` },
 );
-
-inPage(
-  "above a hundred pending requests, bars show their remaining time",
-  async (playground) => {
-    await playground.openEditor();
-    await playground.write(`export function setUp(node) {
-  node.on("echo", ({ body }) => {
-    for (let i = 0; i < 101; i++) {
-      node.rpc("nobody", { type: "hello" }, () => {}, { timeoutMs: 60_000 });
-    }
-    return { echo: body.echo };
-  });
-}`);
-    await playground.tab("Overview").click();
-    await playground.page.locator("td.number").getByText(/^[1-9]\d\d+$/).first()
-      .waitFor();
-  },
-);

@@ -38,6 +38,21 @@ Deno.test("focus: a disabled control gets it back once it is enabled", async () 
   assertEquals(page.attributes("#inner, #first", "tabindex"), ["", ""]);
 });
 
+Deno.test("focus: it is kept even if the browser reports its loss before the removal", async () => {
+  await using page = await openButtons();
+  page.find("#first").blur();
+  page.find("#first").remove();
+  assertEquals(await focused(page), "inner");
+});
+
+Deno.test("focus: a control that the user has left doesn't take it back", async () => {
+  await using page = await openButtons();
+  page.find("#first").blur();
+  await page.update();
+  page.find("#second").remove();
+  assertEquals(await focused(page), "");
+});
+
 Deno.test("focus: it stays where the user has moved it", async () => {
   await using page = await openButtons();
   page.find("#first").disabled = true;

@@ -300,6 +300,13 @@ Deno.test("layout: the box of a service is inside the picture, and covers no nod
   }
 });
 
+Deno.test("layout: a service is in the middle of a cluster that is too large to show links", () => {
+  const isInMiddle = (nodes: number) =>
+    layOut(600, 460, things(nodes, 0, { services: ["s"] })).places.get("s")!
+      .x === 300;
+  assertEquals([MAX_LINKED - 1, MAX_LINKED + 1].map(isInMiddle), [false, true]);
+});
+
 Deno.test("geometry: boxes overlap by an area, and lines cross them", () => {
   const box = { centre: { x: 0, y: 0 }, half: { x: 10, y: 5 } };
   const small = (x: number, y: number) => ({
