@@ -1,4 +1,4 @@
-/** The first screen of reports, and the pages of `gyre serve`, in Chromium. */
+/** The first screen of reports, and the pages of `gyre serve`, in a browser. */
 import { doesNotMatch, match } from "node:assert/strict";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -13,7 +13,7 @@ import { answer } from "../../../../lib/tools/report/pages/store_server.ts";
 import { markFinished } from "../../../../lib/tools/report/store/running.ts";
 import { createStore } from "../../../../lib/tools/report/store/store.ts";
 import { plainFaults } from "../../../../lib/tools/runner/trace.ts";
-import { hasBrowser, launch } from "../../../support/browser.ts";
+import { hasBrowser, isFirefox, launch } from "../../../support/browser.ts";
 import { temporaryFolder } from "../../../support/permissions.ts";
 import {
   lostValue,
@@ -52,7 +52,8 @@ const CHART_MISFITS =
   const card = chart.closest(".card").getBoundingClientRect();
   const boxOf = (part) => part.getBoundingClientRect();
   const labels = [...chart.querySelectorAll("text")].filter((part) => boxOf(part).width > 0);
-  const covers = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  // The box of a text is a few px higher than its letters.
+  const covers = (a, b) => a.left < b.right && b.left < a.right && Math.abs(a.top - b.top) < 13;
   return [
     ...[...chart.querySelectorAll("circle, rect, polyline, i, span"), ...labels]
       .filter((part) => boxOf(part).left < card.left || boxOf(part).right > card.right),
@@ -84,7 +85,9 @@ Deno.test({
             lines.map((line) => Number(line.dataset.line))
           ),
         overflow: () =>
-          page.evaluate("document.documentElement.scrollWidth - innerWidth"),
+          page.evaluate(
+            "document.documentElement.scrollWidth - document.documentElement.clientWidth",
+          ),
       });
     };
     const report = await lostValueReport(SOURCE);
@@ -108,7 +111,8 @@ Deno.test({
           text,
           /^partition: [^]*tell message \d+\s+lost[^]*lacks the value \d/m,
         );
-        doesNotMatch(text, /Copy/);
+        // Playwright can't turn JavaScript off in Firefox.
+        if (!isFirefox) doesNotMatch(text, /Copy/);
         assertEquals([await page.marked(), await page.marked("unused")], [[5], [
           10,
           11,
