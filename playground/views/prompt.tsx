@@ -7,6 +7,7 @@ import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { Frame } from "../frame.ts";
 import { leak } from "../lessons/leak.ts";
+import { describeLinked } from "../linked_text.ts";
 import { file, lastFile, openFile, runState } from "../page/files.ts";
 import { beginLesson } from "../page/lesson.ts";
 import { ownLesson } from "../page/links.ts";
@@ -94,13 +95,10 @@ function ReaperIntroduction(): VNode {
   return (
     <p>
       Three nodes ask a server that doesn’t exist. n1 and n2 reap their
-      callbacks after 1.5 s. n0 leaks them, because it waits an hour for each
-      reply.{" "}
+      callbacks after 1.5 s. n0 waits an hour, so it leaks: see{" "}
       <InlineButton onClick={() => beginLesson(leak)}>
-        Open the lesson on leaks
-      </InlineButton>
-      {" · "}
-      {offersOther && <NextLesson />}
+        {describeLinked({ lesson: leak.id })}
+      </InlineButton>. {offersOther && <NextLesson />}
       {offersOther && " · "}
       <InlineButton onClick={beginRaftDemo}>
         Watch Raft elect a leader

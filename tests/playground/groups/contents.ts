@@ -2,4 +2,5 @@
 import "../page/accessibility.system.ts";
 import "../page/code.system.ts";
 import "../page/lessons.system.ts";
+import "../page/verdicts.system.ts";
 import "../page/views.system.ts";

@@ -27,11 +27,12 @@ async function isDoneAfter(id: string, steps: Step[]): Promise<boolean> {
     while (act(frame) === undefined && !frame.ended) await wait(50);
     ({ frame } = await session.intervene(act(frame)!));
   }
-  for (let round = 0; round < 4; round++) {
+  const intervalMs = lesson.run.source === undefined ? 2000 : 500; // Raft is slower
+  for (let waitedMs = 0; waitedMs <= 6000; waitedMs += intervalMs) {
     const panels = await session.panels({ made: true });
     if (panels.breaks) frame = await session.goToBreak();
     if (lesson.isDone({ frame, panels })) return true;
-    await wait(2000);
+    await wait(intervalMs);
   }
   return false;
 }

@@ -144,7 +144,7 @@ inPage(
     await page.locator(".guess button").first().click();
     await page.getByLabel("Speed").selectOption("Infinity");
     await playground.button("Play").first().click();
-    await page.getByText("Finished: all checks passed.").waitFor();
+    await page.getByText("Finished. No verdict").waitFor();
     await page.getByLabel("Speed").selectOption("1");
     await playground.button("Drop a request").click();
     await page.getByText(LESSONS[0]!.answer.slice(0, 40)).waitFor();

@@ -73,7 +73,7 @@ inPage(
   "opened from a file it plays by itself, and asks nobody for anything",
   async (playground) => {
     const { page } = playground;
-    await page.getByText("n0 leaks them").waitFor();
+    await page.getByText("so it leaks").waitFor();
     await playground.button("Pause").waitFor();
     const clock = page.locator(".clock");
     await clock.filter({ hasText: /step [1-9]\d/ }).waitFor();

@@ -29,7 +29,7 @@ inPage(
   "the page opens on the reaper; then five nodes elect a leader, which crashes, and another one is elected",
   async (playground) => {
     const { page } = playground;
-    await page.locator(".result.warning").getByText("n0 leaks").waitFor();
+    await page.locator(".result.broken > p").getByText("n0 leaks").waitFor();
     await page.locator(".service").getByText("doesn’t exist").waitFor();
     await playground.button("Watch Raft elect a leader").click();
     await page.getByText("Five nodes elect a leader.").waitFor();

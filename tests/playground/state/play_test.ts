@@ -151,6 +151,35 @@ Deno.test("play: the end pauses the run, and playing again makes it 30 s longer"
   ], [true, 30, 30_030]);
 });
 
+Deno.test("play: the end is no pass after a leak, a doubt or an error in the code, and names a change that was left out", async () => {
+  const leak = { nodes: ["n0"], isCertain: true, said: "n0 leaks" };
+  const drop = { kind: "drop", type: "tell", src: "n0", dest: "n1" };
+  const endWith = async (fields: object, prepare = () => {}) => {
+    await using page = await playAt(1);
+    page.frame = { ended: true, ...fields };
+    prepare();
+    await page.tick(30);
+    const { tone, text, ended } = notice.value!;
+    assertEquals(ended, true);
+    return `${tone}: ${text}`;
+  };
+  assertEquals([
+    await endWith({ leak, doubt: "unclear" }),
+    await endWith({ leak: { ...leak, isCertain: false, said: "A pile" } }),
+    await endWith({ doubt: "unclear" }),
+    await endWith({ leak }, () => model.codeError.value = { message: "Oops" }),
+    await endWith({}, () => model.leftOut.value = [drop]),
+    await endWith({}, () => model.leftOut.value = [drop, drop, drop]),
+  ], [
+    "bad: Finished. n0 leaks.",
+    "plain: Finished. A pile.",
+    "plain: Finished. No verdict: unclear.",
+    "bad: Finished. Oops",
+    "good: Finished: all checks passed, but without your change “drop tell n0 → n1”: this run has no such message.",
+    "good: Finished: all checks passed, but without your change “drop tell n0 → n1” and 2 more: this run has no such message.",
+  ]);
+});
+
 Deno.test("play: a run doesn't continue if an error has ended it early, or was found at its end", async () => {
   for (
     const [atMs, nowMs, text] of [[

@@ -18,7 +18,7 @@ Deno.test("start page: it explains the reaper until the user changes the run", a
   await using page = await openStartPage();
   assertEquals(
     page.text(".story"),
-    "Three nodes ask a server that doesn’t exist. n1 and n2 reap their callbacks after 1.5 s. n0 leaks them, because it waits an hour for each reply. [Open the lesson on leaks] · [Take the first lesson] · [Watch Raft elect a leader]",
+    "Three nodes ask a server that doesn’t exist. n1 and n2 reap their callbacks after 1.5 s. n0 waits an hour, so it leaks: see [lesson 2]. [Take the first lesson] · [Watch Raft elect a leader]",
   );
   assertStringIncludes(page.text(".about"), "reaper removes the callback");
   model.interventions.value = [{ kind: "crash", node: "n0", atMs: 1 }];
@@ -32,9 +32,9 @@ Deno.test("start page: it leads to the lesson on leaks, and offers that only onc
   await page.update();
   assertStringIncludes(
     page.text(".story"),
-    "[Open the lesson on leaks] · [Watch",
+    "[lesson 2]. [Watch",
   );
-  await page.click("Open the lesson on leaks");
+  await page.click("lesson 2");
   assertEquals(model.lesson.value, leak);
 });
 

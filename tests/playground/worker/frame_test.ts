@@ -358,6 +358,22 @@ Deno.test("history: it keeps the first state of each of the latest 2000 steps", 
   ]);
 });
 
+Deno.test("history: it keeps fewer states if they have very many pending RPCs", () => {
+  const history = new StepHistory();
+  const nodes = [
+    nodeSnapshot({ pending: Array(30_000) }),
+    nodeSnapshot({ pending: Array(20_000) }),
+  ];
+  const kept = () => [0, 1, 2, 3, 4, 5].filter((step) => history.at(step));
+  for (let steps = 0; steps < 6; steps++) {
+    history.add(snapshot({ steps, nodes }));
+  }
+  assertEquals(kept(), [2, 3, 4, 5]);
+  history.forgetAfter(3);
+  for (const steps of [0, 1]) history.add(snapshot({ steps, nodes }));
+  assertEquals(kept(), [0, 1, 2, 3]);
+});
+
 Deno.test("frame: a receiver that is no service of the run is unknown", () => {
   const services = ["lin-kv", "nobody"];
   const frame = createFrame(snapshot({ services: ["lin-kv"] }), {
