@@ -49,7 +49,7 @@ export async function photographReaper(
   await playground.ready();
   await playground.goTo(MOMENT_MS);
   await page.getByText("Waiting requests: 26 at n0").waitFor();
-  await page.locator(".result.warning").getByText("n0 leaks").waitFor();
+  await page.locator(".result > p").getByText("n0 leaks").waitFor();
 
   const network = await measure(page.locator(".stage"));
   const overview = await measure(page.locator(".panel"));
