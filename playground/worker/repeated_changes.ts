@@ -42,10 +42,10 @@ export async function repeatChanges(
 
 /** Plays a run up to its last change, and lists those that have changed a message. */
 async function listMessageChanges(
-  { shown }: LoadedRun,
+  { shown, endMs }: LoadedRun,
 ): Promise<MessageChange[]> {
   const { playback } = shown;
-  const times = playback.interventions.map(({ atMs = 0 }) => atMs);
+  const times = playback.interventions.map(({ atMs = endMs }) => atMs);
   await shown.goTo({ atMs: Math.max(...times) });
   return playback.interventions.flatMap((change, index) => {
     if (!("message" in change)) return [];
