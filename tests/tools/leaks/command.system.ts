@@ -36,7 +36,7 @@ Deno.test("leaks: a leak has its evidence, a chart, and a row among the stored r
   );
   assertEquals(code, 1);
   const report = project.read("store/latest/index.html");
-  match(report, /Growing memory in kB[^]*<polyline.*>main\.py:\d+/);
+  match(report, /Growing memory in kB.*>main\.py:\d+[^]*<polyline/);
   assert(!project.read("store/latest/node-logs/n0.log").includes("probe"));
   match(
     report,
