@@ -68,6 +68,8 @@ export async function launchFirefox(): Promise<Browser> {
     executablePath: firefoxPath,
     firefoxUserPrefs: {
       "ui.prefersReducedMotion": 1,
+      // Firefox 153 crashes when axe or Playwright often read `ariaLabelledByElements`.
+      "accessibility.ARIAElementReflection.enabled": false,
       "dom.events.testing.asyncClipboard": true, // tests may write to it
     },
   });

@@ -81,13 +81,6 @@ const STATES: Readonly<
 };
 /** Playwright can't choose the colours in Firefox. */
 const COLOURS = isFirefox ? ["light"] as const : ["light", "dark"] as const;
-/**
- * Firefox 153 crashes when axe reads properties such as `ariaLabelledByElements`.
- * This script removes them, so that axe reads the attributes.
- */
-const WITHOUT_ARIA_ELEMENTS = `for (const name in Element.prototype) {
-  if (/^aria.+Elements$/.test(name)) delete Element.prototype[name];
-}`;
 const SIZES = [
   { width: 1280, height: 800 },
   { width: 1440, height: 900 },
@@ -100,7 +93,6 @@ for (const [name, reach] of Object.entries(STATES)) {
     async (playground) => {
       const { page } = playground;
       await reach(playground);
-      if (isFirefox) await page.evaluate(WITHOUT_ARIA_ELEMENTS);
       await page.evaluate(axe.source);
       for (const { width, height } of SIZES) {
         await page.setViewportSize({ width, height });
