@@ -15,7 +15,7 @@ import { Playback } from "./playback.ts";
 import type { Point } from "../protocol.ts";
 import { restartLoopTimer } from "./loop_guard.ts";
 import type { OwnConsole } from "./own_console.ts";
-import { StepHistory } from "./step_history.ts";
+import { countPending, StepHistory } from "./step_history.ts";
 
 /** The length of a slice, in ms of real time. */
 const SLICE_MS = 12;
@@ -24,6 +24,8 @@ const SLICE_MS = 12;
  * user may pause there and step back.
  */
 const KEPT_AT_SLICE_END = 30;
+/** A state counts as one more for each this many pending RPCs, which take long to copy. */
+const PENDING_PER_STATE = 200;
 /** The clock is read only once in this many steps, to save time. */
 const STEPS_PER_CHECK = 16;
 /** The states of this many steps before the target of a seek are kept. */
@@ -239,12 +241,13 @@ export class ShownRun {
       }
       const isNearTarget = simulation.steps >= keepFromStep ||
         simulation.nowMs >= keepFromMs;
-      if (isLate || isNearTarget) this.#states.add(simulation.snapshot());
+      if (!isLate && !isNearTarget) return false;
+      const state = simulation.snapshot();
+      this.#states.add(state);
       if (!isLate) return false;
       // After its deadline, the slice goes on for the steps whose states it keeps.
-      // Large states take long to copy, so that part has a deadline, too.
-      stepsLeft--;
-      return stepsLeft < 0 || performance.now() >= deadline + SLICE_MS;
+      stepsLeft -= 1 + Math.floor(countPending(state) / PENDING_PER_STATE);
+      return stepsLeft < 0;
     };
   }
 }

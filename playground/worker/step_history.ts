@@ -49,6 +49,7 @@ export class StepHistory {
   }
 }
 
-function countPending({ nodes }: Snapshot): number {
+/** Counts the pending RPCs of all nodes. */
+export function countPending({ nodes }: Snapshot): number {
   return nodes.reduce((sum, { pending }) => sum + pending.length, 0);
 }

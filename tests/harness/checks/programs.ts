@@ -102,6 +102,7 @@ export const PROGRAMS: Checks = {
     ),
     short: tests(
       "playground/page/start.system",
+      "playground/page/verdicts.system",
       "playground/firefox.system",
       "tools/report/pages/player.system",
       "tools/report/pages/report_page.system",
@@ -110,6 +111,9 @@ export const PROGRAMS: Checks = {
     shortTests: [
       "gzipped",
       "five nodes elect",
+      "leak stays",
+      "wrong echo after a reload",
+      "keeps a drop",
       "in Firefox",
       "plays all messages",
       "reports in a browser",

@@ -3,12 +3,16 @@ import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import type { Frame, NodeView } from "../../../playground/frame.ts";
 import { shortHash } from "../../../playground/hash.ts";
-import { newClientId } from "../../../playground/lessons/lesson.ts";
+import {
+  findTimedOut,
+  newClientId,
+} from "../../../playground/lessons/lesson.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import {
   findLessonOfRun,
   lessonAppliesTo,
 } from "../../../playground/lessons/of_run.ts";
+import { countsOf } from "../../../playground/worker/node_view.ts";
 import { extendRun } from "../../../playground/worker/extended.ts";
 import { canonical } from "../../../lib/util/canonical.ts";
 import {
@@ -317,5 +321,91 @@ Deno.test("lessons: gossip doesn't wait for news that n0 has, or that another no
   assertEquals(
     act("gossip", { nodes, cuts: cutsBetween("n0", "n1", "n2") }, 1),
     undefined,
+  );
+});
+
+Deno.test("lessons: a changed message has timed out once its asker has reaped, and no longer waits for that peer's earlier replies", () => {
+  const scene = (reaped: number, ...waiting: [id: number, dest: string][]) =>
+    sampleFrame({
+      flying: [
+        sampleFlying(1, "hello", "n1", "n2"),
+        sampleFlying(2, "hello", "n0", "n1"),
+      ],
+      nodes: sampleNodes({
+        counts: { ...countsOf(undefined), reaped },
+        waiting: waiting.map(([id, dest]) => ({
+          id,
+          dest,
+          sinceMs: 0,
+          untilMs: 1,
+        })),
+      }),
+    });
+  const before = scene(1, [7, "n1"], [8, "n2"]);
+  const made = {
+    number: 0,
+    change: { kind: "drop", message: 2 },
+    before,
+  } as const;
+  assertEquals(
+    [scene(2, [8, "n2"], [9, "n1"]), scene(2, [7, "n1"]), scene(1)]
+      .map((after) => findTimedOut(made, after)),
+    ["n0", undefined, undefined],
+  );
+});
+
+Deno.test("lessons: a task isn't done before its effect shows, or by the effect of another cause", () => {
+  const isDoneAfter = (
+    id: string,
+    frame: Partial<Frame>,
+    made: [object, Partial<Frame>][],
+    asked: object[] = [],
+  ) =>
+    lesson(id).isDone({
+      frame: sampleFrame(frame),
+      panels: samplePanels({
+        made: made.map(([change, before], number) => ({
+          number,
+          change,
+          before: sampleFrame(before),
+        })),
+        asked,
+      } as object),
+    });
+  const partition = { kind: "partition", atMs: 100 };
+
+  const behind = {
+    nodes: showing("#0", "#0–1"),
+    cuts: cutsBetween("n0", "n1"),
+  };
+  const nodes = showing("#0–1", "#0–1");
+  assertEquals(
+    [1100, 1101].map((nowMs) =>
+      isDoneAfter("gossip", { nodes, nowMs }, [[partition, behind]])
+    ),
+    [false, true],
+  );
+
+  const led = { nodes: sampleNodes(LEADER, {}, {}) };
+  const replaced = sampleNodes({}, { ...LEADER, term: 2 }, {});
+  assertEquals(
+    ["n1", "n2"].map((other) =>
+      isDoneAfter("election", {
+        nodes: replaced,
+        cuts: cutsBetween("n0", other),
+      }, [[partition, led]])
+    ),
+    [true, false],
+  );
+
+  const cutOff = { ...led, cuts: cutsBetween("n0", "n1", "n2") };
+  assertEquals(
+    ["failed", "unanswered", "waits", "answered"].map((outcome) =>
+      isDoneAfter("deposed", cutOff, [[partition, led], [
+        { kind: "ask" },
+        cutOff,
+      ]], [{ number: 1, f: "read", node: "n0", outcome }])
+    ),
+    [true, true, false, false],
   );
 });

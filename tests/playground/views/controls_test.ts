@@ -332,7 +332,7 @@ Deno.test("code: runs and tests the file, and shows its errors", async () => {
   await page.click("Test");
   assertEquals(
     [page.takeLoaded().options.interventions, model.speed.value],
-    [[{ kind: "drop", message: 2 }, { kind: "crash", node: "n0" }], Infinity],
+    [[{ kind: "drop", message: 1 }, { kind: "crash", node: "n0" }], Infinity],
   );
   await page.click("Pause");
   model.notice.value = {

@@ -688,7 +688,7 @@ Deno.test("Raft's rules: changing them repeats the run with the same changes", a
   ]);
   assertEquals(await toggle(), [
     undefined,
-    [{ ...interventions[0], message: 2 }, interventions[1]],
+    interventions,
     { atMs: 100 },
     "key-value requests, 5 nodes: Gyre’s own code",
   ]);

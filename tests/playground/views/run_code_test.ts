@@ -81,3 +81,21 @@ Deno.test("run code: an open lesson doesn't keep the changes, because it repeats
   await page.click("Run");
   assertEquals(model.interventions.value, []);
 });
+
+Deno.test("run code: Test plays at full speed, with the run's choice of operations, and without an extension that no change needs", async () => {
+  await using page = await RenderedPage.open({
+    run: { ...OWN, leavesOut: true },
+  });
+  model.recipe.value = {
+    ...OWN,
+    options: { ...OWN.options, durationMs: 60_000 },
+  };
+  await page.click("Code", ".top");
+  await page.click("Test");
+  const { options, leavesOut } = page.takeLoaded();
+  assertEquals([options.durationMs, leavesOut, model.speed.value], [
+    20_000,
+    true,
+    Infinity,
+  ]);
+});

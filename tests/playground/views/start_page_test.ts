@@ -73,6 +73,18 @@ Deno.test("result: a leak is never a pass, and its lesson names it only once it 
   assertEquals(page.lines(".verdicts .broken"), ["✗leaks: n0 leaks"]);
 });
 
+Deno.test("result: a run without a verdict has a warning, not a pass", async () => {
+  await using page = await RenderedPage.open({
+    frame: { ended: true, doubt: "unclear" },
+  });
+  assertEquals(page.text(".result.warning > p"), "! No verdict: unclear.");
+  await page.show({ leak: { ...LEAK, isCertain: false, said: "A pile" } });
+  assertEquals(page.text(".result.warning > p"), "! A pile.");
+  assertEquals(page.lines(".verdicts .unknown"), [
+    "?leaks: A pile: not decided at this time",
+  ]);
+});
+
 Deno.test("network: the box of a receiver says if it doesn't exist", async () => {
   await using page = await RenderedPage.open({
     frame: { services: ["lin-kv", "nobody"], unknownIds: ["nobody"] },

@@ -124,6 +124,10 @@ const CORRECT = {
     `if (turn < 10) ask("n1", ${HOUR})`,
     "undefined",
   ],
+  "a few requests that stay open at each of two nodes": [
+    `if (turn < 10) for (const id of node.nodeIds) ask(id, ${HOUR})`,
+    "undefined",
+  ],
   "requests that the node cancels itself": [
     `const stop = new AbortController();
      node.after(8000, () => stop.abort());

@@ -209,7 +209,6 @@ for (let index = 0; index < ROUNDS * LESSONS.length; index++) {
     await fc.assert(property, {
       seed: seed + index,
       numRuns: 1,
-      unbiased: true,
       endOnFailure: true,
     });
   });
