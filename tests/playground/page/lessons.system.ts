@@ -1,5 +1,6 @@
 /** Each lesson can be done with the controls in its text, in a window of 1280 × 800. */
 import { assert, assertEquals } from "@std/assert";
+import { leak } from "../../../playground/lessons/leak.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { inPage } from "../in_page.ts";
 import type { Playground } from "../playground.ts";
@@ -212,7 +213,9 @@ inPage(
     const { page } = playground;
     const result = page.locator(".result p");
     await playground.openLesson("Requests that wait");
-    await playground.goTo(1850); // after the first timeouts, before the leak shows
+    await playground.tab("Code").click();
+    await playground.write(leak.run.source!.replace("3_600_000", "1500"));
+    await playground.tab("Overview").click();
     await page.locator(".result").getByText(
       /^The nodes had \d+ timeouts/,
     )
