@@ -5,6 +5,7 @@ import {
   findTimedOut,
   growthOf,
   type Lesson,
+  messageOf,
   onNext,
 } from "./lesson.ts";
 
@@ -52,7 +53,8 @@ export const lateDuplicate: Lesson = {
     changesOf(seen, "delay").some((made) => {
       const asker = findTimedOut(made, seen.frame);
       const period = { before: made.before, after: seen.frame };
-      return asker !== undefined && growthOf(asker, "late", period) > 0;
+      return messageOf(made)?.isReply === true && asker !== undefined &&
+        growthOf(asker, "late", period) > 0;
     }),
   answer:
     "The ring ran out first, and the node has dealt with the failure. If it also used the reply, it would finish one request twice. So each request ends once: with a reply or a timeout.",

@@ -30,7 +30,7 @@ export const leak: Lesson = {
   fromMs: 1500,
   speed: 1,
   idea:
-    "Each ring is a request that waits for a reply, and needs memory. A pale disc stands for further ones. Again and again, all three nodes ask a server that is gone, the box called “nobody”. n1 and n2 wait for 1.5 s. n0 waits for an hour.",
+    "Each ring is a request that waits for a reply, and needs memory. Again and again, all three nodes ask a server that is gone, the box called “nobody”. n1 and n2 wait for 1.5 s. n0 waits for an hour.",
   question: {
     text: "What happens to the memory of n0 in the next minutes?",
     answers: [

@@ -1,6 +1,12 @@
 /** A lesson: only a timeout reveals a lost message. */
 import { HANDLERS, helloRun, inTurns } from "./hello.ts";
-import { changesOf, findTimedOut, type Lesson, onNext } from "./lesson.ts";
+import {
+  changesOf,
+  findTimedOut,
+  type Lesson,
+  messageOf,
+  onNext,
+} from "./lesson.ts";
 
 const ASK = `    node.rpc(next, { type: "hello" }, (error) => {
       if (error) timedOut++;
@@ -45,6 +51,7 @@ export const lostRpc: Lesson = {
   ],
   isDone: (seen) =>
     changesOf(seen, "drop").some((made) =>
+      messageOf(made)?.isReply === false &&
       findTimedOut(made, seen.frame) !== undefined
     ),
   answer:

@@ -13,7 +13,6 @@ import type { Broken, Frame } from "../frame.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import type { Linked } from "../linked.ts";
 import type { MessageDetails, Panels } from "../panels.ts";
-import type { Repeated } from "../protocol.ts";
 import { RAFT_DEMO } from "../runs.ts";
 
 /** The node, message or link that the user has selected. */
@@ -59,8 +58,6 @@ export const recipe = signal<LinkedRun>(RAFT_DEMO);
  */
 export const settings = signal<LinkedRun>(RAFT_DEMO);
 export const interventions = signal<readonly Intervention[]>([]);
-/** The changes of the previous run that this one lacks, because it has no such message. */
-export const leftOut = signal<Repeated["leftOut"]>([]);
 /**
  * Earlier versions of `interventions`, one for each change that can be undone.
  */

@@ -2,21 +2,16 @@
  * Repeats the user's changes in a run with other code or rules, so that it faces
  * the same faults.
  */
-import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { canonical } from "../../lib/util/canonical.ts";
 import type { Point, Repeated, ScriptedRun } from "../protocol.ts";
 import { withoutInterventions } from "../runs.ts";
 import { compile } from "./editor_module.ts";
 import { withInterventions } from "./links.ts";
-import { busy, interventions, leftOut, playing } from "./model.ts";
+import { busy, interventions, playing } from "./model.ts";
+import { lastRepetition, repetition } from "./repetition.ts";
 import { remote, replaceRun, trackRun } from "./run/connection.ts";
 import { begin } from "./run.ts";
-
-/** The changes that were repeated last, and the run in which the user made them. */
-let latest:
-  | { changes: readonly Intervention[]; original: LinkedRun }
-  | undefined;
 
 /** Starts a run with the changes of the current one, paused. */
 export async function beginWithSameChanges(
@@ -25,22 +20,23 @@ export async function beginWithSameChanges(
 ): Promise<void> {
   // Each version of the code starts from the original changes, so that one with
   // an error doesn't lose them.
-  const original = latest?.changes === interventions.value
-    ? latest.original
-    : withInterventions(interventions.value);
+  const original = repetition.value?.original ??
+    withInterventions(interventions.value);
   playing.value = false;
   busy.value = true;
   replaceRun();
   const isCurrent = trackRun();
-  const repeated = await repeatChanges(original, next);
+  const { interventions: changes, leftOut } = await repeatChanges(
+    original,
+    next,
+  );
   if (!isCurrent()) return;
-  latest = { changes: repeated.interventions, original };
+  const run = changes.length === 0
+    ? next
+    : { ...next, options: { ...next.options, interventions: changes } };
+  lastRepetition.value = { original, run, leftOut };
   busy.value = false;
-  const options = { ...next.options, interventions: repeated.interventions };
-  await begin({ ...next, options }, to);
-  if (interventions.value === repeated.interventions) {
-    leftOut.value = repeated.leftOut;
-  }
+  await begin(run, to);
 }
 
 async function repeatChanges(

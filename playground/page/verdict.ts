@@ -3,7 +3,8 @@
  * at the end of a run both show it.
  */
 import type { Frame } from "../frame.ts";
-import { codeError, leftOut } from "./model.ts";
+import { codeError } from "./model.ts";
+import { repetition } from "./repetition.ts";
 
 /** A failure that keeps a run from being a pass, or a doubt that does. */
 export interface Shortfall {
@@ -25,7 +26,7 @@ export function findShortfall(
 
 /** Returns the words that follow "all checks passed". They name a change that the run lacks. */
 export function qualifyPass(): string {
-  const [first, ...others] = leftOut.value;
+  const [first, ...others] = repetition.value?.leftOut ?? [];
   if (first === undefined) return ".";
   const { kind, type, src, dest } = first;
   const more = others.length > 0 ? ` and ${others.length} more` : "";

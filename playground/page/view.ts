@@ -3,6 +3,7 @@ import { effect } from "@preact/signals";
 import { file, ranId, reopenFile } from "./files.ts";
 import { doneMs, guess, isRepeating } from "./lesson.ts";
 import { lesson, type PanelTab, playing, tab } from "./model.ts";
+import { lastRepetition, type Repetition } from "./repetition.ts";
 import { storedView, storeView } from "./view_storage.ts";
 
 /** The state of a browser tab, apart from its run. */
@@ -21,6 +22,7 @@ export interface View {
   doneMs?: number | undefined;
   /** Whether the lesson is being repeated with its better code. */
   isRepeating?: boolean;
+  repetition?: Repetition | undefined;
 }
 
 /** Returns the view before a reload. A link that was just opened has none. */
@@ -39,6 +41,7 @@ export function restoreAndTrackView(viewBefore: View | undefined): void {
     guess.value = viewBefore.guess;
     doneMs.value = viewBefore.doneMs;
     isRepeating.value = viewBefore.isRepeating === true;
+    lastRepetition.value = viewBefore.repetition;
   }
   effect(() => {
     const view: View = {
@@ -50,6 +53,7 @@ export function restoreAndTrackView(viewBefore: View | undefined): void {
       isPlaying: playing.value,
       doneMs: doneMs.value,
       isRepeating: isRepeating.value,
+      repetition: lastRepetition.value,
     };
     storeView(view);
   });

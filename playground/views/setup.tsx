@@ -15,6 +15,7 @@ import {
 import { showLesson } from "../page/lesson.ts";
 import { addHistoryEntry, ownLesson } from "../page/links.ts";
 import { drawer, settings, tab } from "../page/model.ts";
+import { lastRepetition } from "../page/repetition.ts";
 import { begin, togglePlay } from "../page/run.ts";
 import {
   baseWorkload,
@@ -199,6 +200,7 @@ async function startRun(
   addHistoryEntry();
   drawer.value = undefined;
   showLesson(undefined);
+  lastRepetition.value = undefined; // the new run may equal the last one
   let run: LinkedRun;
   if (nodeFile === undefined) {
     openFile(fittingFile(chosen.workload));

@@ -112,7 +112,7 @@ export class LeakFinder {
     const unanswered = this.#longRpcs.filter((rpc) => isUnanswered(rpc, query));
     const byNode = Map.groupBy(unanswered, ({ exchange }) => exchange.node);
     return [...byNode].flatMap(([node, rpcs]) => {
-      const proof = findProof(rpcs, query);
+      const proof = rpcs.find((rpc) => provesLeak(rpc, query));
       const rpc = proof ??
         findPile(rpcs.filter((rpc) => isOverdue(rpc, query)));
       if (rpc === undefined) return [];
@@ -174,24 +174,16 @@ function isOverdue(rpc: LongRpc, query: LeakQuery): boolean {
 }
 
 /**
- * Returns an unanswered RPC that proves a leak: one that was lost, or one of a
- * pile that has waited until its timeout.
+ * Whether the request or the reply of an RPC was lost while its node was waiting,
+ * and only the timeout can end it. A timeout alone proves nothing: the receiver's
+ * timers stop at the end of the run, and one of them might have sent the reply.
  */
-function findProof(
-  unanswered: readonly LongRpc[],
-  query: LeakQuery,
-): LongRpc | undefined {
-  const rpcs = unanswered.filter(({ hasSignal }) => !hasSignal);
-  return rpcs.find(({ exchange }) => isLost(exchange, query)) ??
-    findPile(rpcs.filter((rpc) => outcomeOf(rpc, query) === "reaped"));
-}
-
-/** Whether a message of an exchange was lost while its node was waiting. */
-function isLost(
-  { lostLine = Infinity, isDuplicated, end }: Exchange,
+function provesLeak(
+  { hasSignal, exchange: { lostLine = Infinity, isDuplicated, end } }: LongRpc,
   { events }: LeakQuery,
 ): boolean {
-  return !isDuplicated && lostLine < Math.min(events, end?.line ?? Infinity);
+  const isLost = lostLine < Math.min(events, end?.line ?? Infinity);
+  return isLost && !isDuplicated && !hasSignal;
 }
 
 /** Returns the first RPC of a pile, if the RPCs contain one. */

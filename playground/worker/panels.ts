@@ -11,7 +11,7 @@ import type { LoadedRun } from "./loaded_run.ts";
 import { readLog } from "./log.ts";
 import { listRaftLogs } from "./raft_logs.ts";
 import { MAX_ROWS, type Recorder } from "./recorder.ts";
-import { partitionRemark, remarkOn } from "./remark.ts";
+import { partitionRemark, remarkOn, timeoutRemark } from "./remark.ts";
 import { drawRun } from "./run_diagram.ts";
 import { listVerdicts } from "./verdicts.ts";
 
@@ -68,10 +68,14 @@ async function readRaftLogs(
 
 function remarkOnEnd(
   { recorder, shown: { playback } }: LoadedRun,
-  { counts, services, events }: Snapshot,
+  { counts, services, events, interventions }: Snapshot,
 ): string | undefined {
   const endpoints = recorder.endpoints(events);
-  return remarkOn(playback.simulation.history, counts, playback.trace) ??
+  const { history } = playback.simulation;
+  const isUndisturbed = recorder.faults().length === 0 &&
+    interventions.length === 0;
+  return remarkOn(history, counts, playback.trace) ??
+    (isUndisturbed ? timeoutRemark(history) : undefined) ??
     partitionRemark(recorder.faults(), {
       hasPeers: recorder.hasPeers(),
       services: services.filter((id) => endpoints.has(id)),

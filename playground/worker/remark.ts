@@ -46,6 +46,17 @@ export function remarkOn(
   return `${describeCause(storm)}.${fix}`;
 }
 
+/** Returns a remark on the clients' requests that got no reply in time, if there are any. */
+export function timeoutRemark(
+  history: readonly HistoryEntry[],
+): string | undefined {
+  const count = history.filter(({ unanswered }) => unanswered).length;
+  if (count === 0) return undefined;
+  return `${count} of ${
+    plural(history.length, "request")
+  } got no reply in time, although nothing had failed. As in Maelstrom, the checks allow that.`;
+}
+
 /** Returns a remark if the run had partitions, but its nodes never talk to each other. */
 export function partitionRemark(
   faults: readonly Pick<PastFault, "kind">[],

@@ -9,7 +9,6 @@ import {
   filter,
   frame,
   interventions,
-  leftOut,
   panels,
   playing,
   recipe,
@@ -30,7 +29,6 @@ export async function begin(
   recipe.value = withoutInterventions(next);
   settings.value = recipe.value;
   interventions.value = [];
-  leftOut.value = [];
   undoStack.value = [];
   selected.value = undefined;
   details.value = undefined;

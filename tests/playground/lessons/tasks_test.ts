@@ -73,7 +73,7 @@ for (const { id } of LESSONS.filter(({ task }) => task.length > 1)) {
 
 /** In the lessons on Raft, n0 is the first leader. */
 const OTHER_WAYS: [id: string, name: string, isDone: boolean, Step[]][] = [
-  ["lost-rpc", "a dropped reply", true, [
+  ["lost-rpc", "a dropped reply", false, [
     onMessage("hello_ok", { kind: "drop" }),
   ]],
   ["lost-rpc", "an earlier timeout, and a drop of a spare copy", false, [
@@ -81,8 +81,8 @@ const OTHER_WAYS: [id: string, name: string, isDone: boolean, Step[]][] = [
     4000,
     CONNECT,
     2000,
-    onMessage("hello_ok", { kind: "duplicate" }),
-    onMessage("hello_ok", { kind: "drop" }),
+    onMessage("hello", { kind: "duplicate" }),
+    onMessage("hello", { kind: "drop" }),
   ]],
   ["wall-clock", "another node's clock", false, [
     { kind: "clock", node: "n1", wallOffsetMs: 60_000 },
@@ -98,6 +98,9 @@ const OTHER_WAYS: [id: string, name: string, isDone: boolean, Step[]][] = [
     { kind: "resume", node: "n1" },
     2000,
     onMessage("hello_ok", { kind: "delay", ms: 10 }),
+  ]],
+  ["late-duplicate", "a delayed request", false, [
+    onMessage("hello", { kind: "delay", ms: 1200 }),
   ]],
   ["late-duplicate", "a delayed reply that is dropped", false, [
     onMessage("hello_ok", { kind: "delay", ms: 1200 }),

@@ -175,6 +175,9 @@ inPage(
       "good",
       "but without your change “drop tell",
     );
+    await playground.done(0);
+    await page.reload();
+    await expectResult(playground, "holds", "but without your change");
     await press(playground, "Test", source);
     await expectNotice(playground, "bad", "Lost values");
   },

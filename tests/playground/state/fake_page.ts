@@ -25,6 +25,7 @@ async function loadModules() {
     open: await import("../../../playground/page/open.ts"),
     raftDemo: await import("../../../playground/page/raft_demo.ts"),
     ownSettings: await import("../../../playground/page/own_settings.ts"),
+    repetitions: await import("../../../playground/page/repetition.ts"),
     regroup: await import("../../../playground/page/regroup.ts"),
     trouble: await import("../../../playground/page/trouble.ts"),
   };
@@ -44,6 +45,7 @@ export const {
   open,
   raftDemo,
   ownSettings,
+  repetitions,
   regroup,
   trouble,
 } = await loadModules();
@@ -54,7 +56,7 @@ export const ECHO = createRun("echo");
 export const OWN = createRun("echo", { source: "export function setUp() {}" });
 
 /** The signals that tests may change, and their first values. */
-const INITIAL_VALUES = [model, files, lessons, raftDemo]
+const INITIAL_VALUES = [model, files, lessons, raftDemo, repetitions]
   .flatMap((module) => Object.values(module))
   .filter(isWritableSignal)
   .map((signal) => ({ signal, value: signal.value }));

@@ -300,6 +300,7 @@ Deno.test("open: a reload restores the lesson, the file and the panel, and goes 
     guess: 2,
     panel: "log",
     isPlaying: true,
+    repetition: undefined,
     doneMs: 30,
     isRepeating: true,
   };

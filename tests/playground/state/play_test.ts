@@ -2,7 +2,14 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { RAFT_DEMO } from "../../../playground/runs.ts";
 import { sampleBroken, sampleFrame, sampleNodes } from "../sample_frames.ts";
-import { ECHO, failWith, FakePage, model, run } from "./fake_page.ts";
+import {
+  ECHO,
+  failWith,
+  FakePage,
+  model,
+  repetitions,
+  run,
+} from "./fake_page.ts";
 
 const { frame, notice, playing, shownMs, speed, textFrame } = model;
 
@@ -154,6 +161,9 @@ Deno.test("play: the end pauses the run, and playing again makes it 30 s longer"
 Deno.test("play: the end is no pass after a leak, a doubt or an error in the code, and names a change that was left out", async () => {
   const leak = { nodes: ["n0"], isCertain: true, said: "n0 leaks" };
   const drop = { kind: "drop", type: "tell", src: "n0", dest: "n1" };
+  const leaveOut = (...leftOut: typeof drop[]) => {
+    repetitions.lastRepetition.value = { original: ECHO, run: ECHO, leftOut };
+  };
   const endWith = async (fields: object, prepare = () => {}) => {
     await using page = await playAt(1);
     page.frame = { ended: true, ...fields };
@@ -168,8 +178,8 @@ Deno.test("play: the end is no pass after a leak, a doubt or an error in the cod
     await endWith({ leak: { ...leak, isCertain: false, said: "A pile" } }),
     await endWith({ doubt: "unclear" }),
     await endWith({ leak }, () => model.codeError.value = { message: "Oops" }),
-    await endWith({}, () => model.leftOut.value = [drop]),
-    await endWith({}, () => model.leftOut.value = [drop, drop, drop]),
+    await endWith({}, () => leaveOut(drop)),
+    await endWith({}, () => leaveOut(drop, drop, drop)),
   ], [
     "bad: Finished. n0 leaks.",
     "plain: Finished. A pile.",

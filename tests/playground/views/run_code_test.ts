@@ -7,6 +7,7 @@ import {
   lessons,
   model,
   OWN,
+  repetitions,
   run,
 } from "../state/fake_page.ts";
 import { RenderedPage } from "./rendered_page.ts";
@@ -65,11 +66,17 @@ Deno.test("run code: each version of the code gets the original changes, even af
   const moved = [{ ...DROP, message: 2 }];
   assertEquals(await test(page, "// 1"), moved);
   page.session.repeated = () => ({ interventions: [], leftOut: LEFT_OUT });
-  assertEquals([await test(page, "// 2"), model.leftOut.value], [[], LEFT_OUT]);
+  assertEquals([
+    await test(page, "// 2"),
+    repetitions.repetition.value?.leftOut,
+  ], [[], LEFT_OUT]);
   page.session.repeated = failWith({ message: "Oops" });
   assertEquals(await test(page, "// 3"), [DROP]);
   page.session.repeated = repeated;
-  assertEquals([await test(page, "// 4"), model.leftOut.value], [moved, []]);
+  assertEquals([
+    await test(page, "// 4"),
+    repetitions.repetition.value?.leftOut,
+  ], [moved, []]);
 });
 
 Deno.test("run code: an open lesson doesn't keep the changes, because it repeats its action", async () => {

@@ -15,7 +15,7 @@ const PILE =
 function runOf(statement: string, answer = "({})", choices: Choices = {}) {
   const source = `export function setUp(node) {
     node.on("echo", ({ body }) => ({ echo: body.echo }));
-    node.on("ask", async () => ${answer});
+    node.on("ask", async (request) => ${answer});
     const ask = (dest, options) => node.rpc(dest, { type: "ask" }, () => {}, options);
     let turn = 0;
     node.every(500, () => {
@@ -93,7 +93,7 @@ Deno.test("leaks: the loss of one copy of a message is none", async () => {
   assertEquals((await playToEnd(session)).leak, undefined);
 });
 
-Deno.test("leaks: requests that arrive but get no reply pile up, and leak once they time out", async () => {
+Deno.test("leaks: requests that arrive but get no reply pile up, and the run has no verdict", async () => {
   const { session, frame } = await loadAt(
     14_000,
     runOf(`ask("n1", ${HOUR})`, "undefined"),
@@ -104,7 +104,7 @@ Deno.test("leaks: requests that arrive but get no reply pile up, and leak once t
     isCertain: false,
     said: PILE,
   });
-  assertEquals((await playToEnd(session)).leak?.said, N0_LEAKS);
+  assertEquals((await playToEnd(session)).leak?.said, PILE);
 });
 
 Deno.test("leaks: with a signal that is never aborted, the run has no verdict", async () => {
@@ -119,6 +119,10 @@ const CORRECT = {
   "replies that take 20 s": [
     `if (turn < 20) ask("n1", ${HOUR})`,
     "(await node.sleep(20_000), {})",
+  ],
+  "replies that a timer sends, until timers stop at the end of the run": [
+    `ask("n1", ${HOUR})`,
+    "void node.after(12_000, () => node.reply(request, {}))",
   ],
   "a few requests that stay open": [
     `if (turn < 10) ask("n1", ${HOUR})`,
@@ -195,4 +199,27 @@ Deno.test("doubt: a run is no pass without the clients' requests, or if a check 
   const { broken, doubt } = await playToEnd(session);
   assertEquals(broken, []);
   assert(doubt?.includes("messages sent by interventions may be the reason"));
+});
+
+Deno.test("remark: a pass says how many requests got no reply, unless a fault explains that", async () => {
+  const source = `export function setUp(node) {
+    let n = 0;
+    node.on("echo", async ({ body }) => {
+      if (n++ === 0) await node.sleep(6000);
+      return { echo: body.echo };
+    });
+  }`;
+  const remarkWith = async (choices: Choices) => {
+    const { session } = await loadAt(
+      0,
+      runOf("", "({})", { source, ...choices }),
+    );
+    await playToEnd(session);
+    return (await session.panels({})).remark;
+  };
+  assert(
+    /^2 of \d+ requests got no reply in time/.test((await remarkWith({}))!),
+  );
+  const pause = { kind: "pause", node: "n0", atMs: 19_000 } as const;
+  assertEquals(await remarkWith({ interventions: [pause] }), undefined);
 });
