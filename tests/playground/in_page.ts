@@ -50,11 +50,13 @@ function inBrowser(
 export function inPage(
   name: string,
   use: (playground: Playground) => Promise<void>,
-  look: Look = {},
+  { inspectsWorkers, ...look }: Look & { inspectsWorkers?: boolean } = {},
 ): void {
-  // In Firefox, Playwright's taps don't reach the page, and motion is always reduced.
+  // In Firefox, Playwright's taps don't reach the page, its scripts don't reach
+  // workers, and motion is always reduced.
   const isPossible = !isFirefox ||
-    look.reducedMotion !== "no-preference" && look.hasTouch !== true;
+    look.reducedMotion !== "no-preference" && look.hasTouch !== true &&
+      !inspectsWorkers;
   inBrowser(name, async () => {
     const playground = await openPlayground(browser!, file, look);
     try {

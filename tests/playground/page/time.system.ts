@@ -339,6 +339,7 @@ inPage(
     );
     assertEquals(counts, [0, 0]);
   },
+  { inspectsWorkers: true },
 );
 
 inPage(
