@@ -12,28 +12,9 @@ import {
   type Size,
 } from "./geometry.ts";
 import { clientDistance, LABEL_HEIGHT, MARGIN } from "./node_size.ts";
+import type { Area, PlacedGroup, PlacedNodes } from "./placed_nodes.ts";
 import { placeServices } from "./service_places.ts";
 import { centralClient, homeOf, type Things } from "./things.ts";
-
-/** The vertical strip of the picture that a group occupies, in px. */
-export interface Area {
-  x: number;
-  width: number;
-}
-
-/** The nodes of a group, which are on an ellipse. */
-export interface PlacedGroup {
-  area: Area;
-  /** The nodes, clockwise from the top. */
-  nodes: readonly { id: string; place: Point }[];
-}
-
-/** The nodes in their places. Clients and services are placed around them. */
-export interface PlacedNodes extends Size {
-  groups: readonly PlacedGroup[];
-  /** The space for a node and its rings, as a radius in px. */
-  room: number;
-}
 
 /** The distance between two groups, in px. */
 export const GROUP_GAP = 20;

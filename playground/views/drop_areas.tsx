@@ -3,7 +3,7 @@
  * group of a partition.
  */
 import type { VNode } from "preact";
-import type { Area } from "./around_nodes.ts";
+import type { Area } from "./placed_nodes.ts";
 import type { Point } from "./geometry.ts";
 import { GROUP_NAMES, groupOf } from "./groups.ts";
 import { dragged, layout, things } from "./stage.ts";

@@ -6,12 +6,8 @@
  * A node's "room" is the radius of the space for the node and the timer rings
  * around it.
  */
-import {
-  type Area,
-  GROUP_GAP,
-  placeAroundNodes,
-  type PlacedGroup,
-} from "./around_nodes.ts";
+import { GROUP_GAP, placeAroundNodes } from "./around_nodes.ts";
+import type { Area, PlacedGroup } from "./placed_nodes.ts";
 import { clearLines } from "./clear_lines.ts";
 import { along, around, clamp, mix, type Point } from "./geometry.ts";
 import {

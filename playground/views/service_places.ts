@@ -2,7 +2,7 @@
  * Finds free places for the boxes of services, once the nodes and the clients
  * have theirs. A box covers no link, because users click links to cut them.
  */
-import type { PlacedNodes } from "./around_nodes.ts";
+import type { PlacedNodes } from "./placed_nodes.ts";
 import {
   type Box,
   clamp,

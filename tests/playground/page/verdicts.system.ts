@@ -102,7 +102,7 @@ inPage(
     await playground.page.locator(".state").getByText("running", {
       exact: true,
     }).waitFor();
-    await playground.pause();
+    await playground.goTo(290_000); // quicker than playing, on a busy machine
     await playToEnd(playground);
     await expectResult(playground, "holds", "All checks passed.");
     await press(playground, "Run", source.replace('=== "n0"', '=== "n1"'));
