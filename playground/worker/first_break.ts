@@ -7,11 +7,8 @@ import type { Playback } from "./playback.ts";
 import { explain } from "../../lib/testing/causes/explain.ts";
 import type { Broken } from "../frame.ts";
 import type { Point } from "../protocol.ts";
-import { parseEvent } from "./trace_event.ts";
+import { parseEvent, TICK_MS } from "./trace_event.ts";
 import { describeViolation } from "./violation.ts";
-
-/** The resolution of the simulated clock, in ms. */
-const TICK_MS = 0.001;
 
 /** The first step after which the checker fails. */
 export interface FirstBreak {

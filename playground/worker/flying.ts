@@ -8,9 +8,7 @@ import type {
 } from "../../lib/testing/sim/mod.ts";
 import type { Flying } from "../frame.ts";
 import { classifyError } from "./error_of.ts";
-
-/** The resolution of the simulated clock, in ms. */
-const TICK_MS = 0.001;
+import { TICK_MS } from "./trace_event.ts";
 
 /** Returns a message of a snapshot as the page shows it. */
 export function toFlying(

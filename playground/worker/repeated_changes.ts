@@ -9,12 +9,10 @@ import type {
 } from "../../lib/testing/sim/mod.ts";
 import type { Repeated } from "../protocol.ts";
 import type { LoadedRun } from "./loaded_run.ts";
-import { parseEvent } from "./trace_event.ts";
+import { parseEvent, TICK_MS } from "./trace_event.ts";
 
 /** The other run may send the corresponding message this many ms later. */
 const SEARCH_MS = 5000;
-/** The resolution of the simulated clock, in ms. */
-const TICK_MS = 0.001;
 
 /** A change, and the message that it has changed. */
 interface MessageChange {

@@ -7,6 +7,9 @@ import type { RpcStartEvent } from "../../lib/testing/trace/known_event.ts";
 
 export type { TraceEvent } from "../../lib/testing/trace/event.ts";
 
+/** The resolution of an event's time, in ms. */
+export const TICK_MS = 0.001;
+
 /** A message was sent. */
 export interface SendEvent {
   t: number;
