@@ -2,7 +2,7 @@
 import { plural } from "../../../util/plural.ts";
 
 const REAL_TIMER_ADVICE =
-  "Real timers, files and fetches never complete in a simulation: use node.sleep instead of setTimeout";
+  "It waits for a promise that nothing has settled. Real timers, files and fetches never complete in a simulation: use node.sleep to wait";
 const ENDLESS_HANDLER_ADVICE =
   "The node still waits for its own timers or RPCs, so the handler may be in an endless loop. If not, it waits for something that never happens in a simulation";
 

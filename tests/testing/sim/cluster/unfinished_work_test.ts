@@ -13,7 +13,7 @@ Deno.test("UnfinishedWork: names the oldest promise, and counts the others", () 
     return work.describeProblem();
   });
   const advice =
-    "Real timers, files and fetches never complete in a simulation: use node.sleep instead of setTimeout";
+    "It waits for a promise that nothing has settled. Real timers, files and fetches never complete in a simulation: use node.sleep to wait";
   assertEquals(texts, [
     `a has not ended. ${advice}`,
     `a has not ended (nor has 1 other). ${advice}`,
