@@ -24,7 +24,7 @@ export function findShortfall(
   return { kind: "doubt", text: `No verdict: ${doubt}.` };
 }
 
-/** Returns the words that follow "all checks passed". They name a change that the run lacks. */
+/** Returns the end of a sentence about passing checks. It names a change that the run lacks. */
 export function qualifyPass(): string {
   const [first, ...others] = repetition.value?.leftOut ?? [];
   if (first === undefined) return ".";

@@ -51,11 +51,9 @@ export function Result({ frame }: { frame: Frame }): VNode {
 function Timeouts({ frame }: { frame: Frame }): VNode | null {
   const count = frame.nodes.reduce((sum, { counts }) => sum + counts.reaped, 0);
   if (count === 0) return null;
-  const hasClients = frame.clients.length > 0;
   return (
     <div class="soft">
-      The nodes had {plural(count, "timeout")}. {hasClients &&
-        "That is normal with faults: the checks only judge the answers to clients."}
+      The nodes had {plural(count, "timeout")}. A timeout alone fails no check.
     </div>
   );
 }
@@ -127,7 +125,7 @@ function summarize(
     return { kind: "holds", text: warning ? `${passed} ${warning}.` : passed };
   }
   if (warning) return { kind: "warning", text: warning };
-  return { kind: "holds", text: "No check has failed so far." };
+  return { kind: "holds", text: `No check has failed so far${qualifyPass()}` };
 }
 
 /**

@@ -149,11 +149,11 @@ inPage(
     await expectNotice(playground, "good", "Finished: all checks passed.");
     await playground.goTo(5000);
     await playground.tab("Messages").click();
-    const tell = page.locator(".messages tbody tr").filter({
-      hasText: /tell(?!_ok).*on its way/,
-    }).first();
-    while (await tell.count() === 0) await playground.step();
-    await tell.getByRole("button").first().click();
+    const tell = page.locator(".messages tbody tr")
+      .filter({ hasText: /tell(?!_ok)/ }).first();
+    const sentMs = parseFloat(await tell.locator(".number").innerText());
+    await playground.goTo(Math.floor(sentMs) + 1);
+    await tell.filter({ hasText: "on its way" }).getByRole("button").click();
     await playground.button("Drop").click();
     await playground.done(1);
 
@@ -175,7 +175,8 @@ inPage(
       "good",
       "but without your change “drop tell",
     );
-    await playground.done(0);
+    await playground.goTo(1000);
+    await page.waitForURL(/@1000\.\./);
     await page.reload();
     await expectResult(playground, "holds", "but without your change");
     await press(playground, "Test", source);

@@ -1,5 +1,5 @@
 /** The tabs beside the network. */
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { h } from "preact";
 import type { Intervention } from "../../../lib/testing/sim/mod.ts";
 import { MAX_SNAPSHOT_ENTRIES } from "../../../lib/testing/sim/scenarios/replica_snapshot.ts";
@@ -9,7 +9,14 @@ import { createRun, RAFT_DEMO, WORKLOADS } from "../../../playground/runs.ts";
 import { newValue, requestsOf } from "../../../playground/views/requests.ts";
 import { countsOf } from "../../../playground/worker/node_view.ts";
 import { sampleBroken, sampleMessage, sampleNodes } from "../sample_frames.ts";
-import { ECHO, failWith, model, OWN, run } from "../state/fake_page.ts";
+import {
+  ECHO,
+  failWith,
+  model,
+  OWN,
+  repetitions,
+  run,
+} from "../state/fake_page.ts";
 import { RenderedPage } from "./rendered_page.ts";
 
 // `rendered_page.ts` has loaded these modules with the globals that they need.
@@ -87,7 +94,6 @@ Deno.test("result: says the most serious thing first", async () => {
           counts: counts({ reaped: 1 }),
         }),
       },
-      { clients: ["c1"] },
       { nodes: sampleNodes(alert, alert, alert) },
       { nodes: sampleNodes(alert, alert, alert, alert), ended: true },
       { nodes: sampleNodes({}) },
@@ -105,8 +111,7 @@ Deno.test("result: says the most serious thing first", async () => {
   await page.update();
   assertEquals([...results, result()], [
     "result holds: ✓ No check has failed so far.",
-    "result holds: ✓ No check has failed so far. The nodes had 3 timeouts.",
-    "result holds: ✓ No check has failed so far. The nodes had 3 timeouts. That is normal with faults: the checks only judge the answers to clients.",
+    "result holds: ✓ No check has failed so far. The nodes had 3 timeouts. A timeout alone fails no check.",
     "result warning: ! n0: odd; n1: odd; n2: odd",
     "result holds: ✓ All checks passed. n0: odd; n1: odd; n2: odd; ….",
     "result holds: ✓ All checks passed.",
@@ -114,6 +119,19 @@ Deno.test("result: says the most serious thing first", async () => {
     "result broken: ✗ echo failed",
     "result broken: ✗ x is not defined",
   ]);
+});
+
+Deno.test("result: a pass names a change that the run lacks, also before the run's end", async () => {
+  await using page = await RenderedPage.open();
+  repetitions.lastRepetition.value = {
+    original: ECHO,
+    run: ECHO,
+    leftOut: [{ kind: "drop", type: "tell", src: "n0", dest: "n1" }],
+  };
+  for (const ended of [false, true]) {
+    await page.show({ ended });
+    assertMatch(page.text(".result > p"), /^✓.*without.*drop tell n0 → n1/);
+  }
 });
 
 Deno.test("result: warns when Raft has no majority, and lists each check once", async () => {
