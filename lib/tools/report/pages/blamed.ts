@@ -9,29 +9,46 @@ import { plainText } from "../../../util/plain_text.ts";
 export type BlameLabels = ReadonlyMap<SentMessage, string>;
 
 /**
- * Returns the messages that a diagnosis blames. The player has no messages of
- * the set-up, so they are left out.
+ * Returns the messages that a diagnosis blames, or else those that it suspects.
+ * The player has no messages of the set-up, so they are left out.
  */
 export function findBlamed(
   { messages, setUp = [] }: Pick<TestResult, "messages" | "setUp">,
-  { marks, story }: Pick<Diagnosis, "marks" | "story">,
+  { grade, marks, story }: Pick<Diagnosis, "grade" | "marks" | "story">,
 ): BlameLabels {
-  const blamed = new Map<SentMessage, string>();
+  const labels = new Map<SentMessage, string>();
+  // The story of any other run shows a hint, which is no failure.
+  const hasFailed = grade === "invalid" || grade === "failed";
   // The numbers of a repeat's messages mean nothing in this run.
-  if (story.run === "repeat") return blamed;
-  const isContext = ({ m }: Arrow) =>
-    marks.some((mark) => mark.m === m && mark.role === "context");
-  for (const arrow of story.arrows) {
+  if (!hasFailed || story.run === "repeat") return labels;
+  // A message that is shown only as context may have been lost by chance.
+  const isChance = (arrow: Arrow) =>
+    isOnlyLost(arrow) &&
+    marks.some(({ m, role }) => m === arrow.m && role === "context");
+  const blamed = story.arrows
+    .filter((arrow) => arrow.isBlamed && !isChance(arrow));
+  const arrows = blamed.length > 0 ? blamed : story.arrows.filter(isSuspect);
+  for (const arrow of arrows) {
     const message = messages[arrow.m - setUp.length];
-    // A message that is shown only as context may have been lost by chance.
-    const isChance = isContext(arrow) && isOnlyLost(arrow);
-    if (message === undefined || !arrow.isBlamed || isChance) continue;
-    const label = arrow.labels.map(({ text }) => text).join(", ");
-    blamed.set(message, plainText(label));
+    if (message !== undefined) labels.set(message, labelOf(arrow));
   }
-  return blamed;
+  return labels;
 }
 
 function isOnlyLost({ labels }: Arrow): boolean {
   return labels.every(({ kind }) => kind === "lost" || kind === "similar");
+}
+
+/**
+ * Whether a message is one of several replies that contradict each other, or one
+ * of a node's last inputs before its crash.
+ */
+function isSuspect({ labels, precedesCrash = false }: Arrow): boolean {
+  return precedesCrash || labels.some(({ kind }) => kind === "operation");
+}
+
+function labelOf({ labels, precedesCrash, dest }: Arrow): string {
+  const texts = labels.map(({ text }) => text);
+  if (precedesCrash) texts.push(`reached ${dest} before its crash`);
+  return plainText(texts.join(", "));
 }
