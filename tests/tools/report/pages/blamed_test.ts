@@ -74,3 +74,13 @@ Deno.test("blamed: the player leads to a node's last input before its crash", as
     [["broadcast", "reached n0 before its crash"]],
   );
 });
+
+Deno.test("blamed: a delay alone makes no message a suspect", () => {
+  const { story } = diagnosis;
+  const arrows = story.arrows.map(({ precedesCrash: _, ...arrow }) => ({
+    ...arrow,
+    isBlamed: false,
+    labels: [{ kind: "delayed" as const, text: "late" }],
+  }));
+  assertEquals(listBlamed({ story: { ...story, arrows } }), []);
+});
