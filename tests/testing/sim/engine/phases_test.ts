@@ -174,7 +174,7 @@ Deno.test("the end: blames a real timer if the node waits for none of its own, d
   });
   match(
     violation!,
-    /^unfinished: the function of node.after\(200, …\).* not ended\. .*setTimeout$/,
+    /^unfinished: the function of node.after\(200, …\).* not ended\. .*Real timers/,
   );
 });
 
@@ -187,7 +187,7 @@ Deno.test("the end: reports a handler that never replies, without blaming a real
     violation!,
     /^unfinished: the handler of "poll".* its own timers or RPCs/,
   );
-  assert(!violation!.includes("setTimeout"));
+  assert(!violation!.includes("Real timers"));
 });
 
 Deno.test("the end: doesn't blame a real timer for a handler that keeps waiting for RPCs", async () => {
