@@ -1,4 +1,5 @@
 /** Prints the failures in a watch's table that the user has probably just caused, without waiting for the other rows. */
+import { isFailingGrade } from "../../../tools/diagnosis/analysis/ending.ts";
 import { formatRowSection } from "../../table/details.ts";
 import { type EndedRow, hasEnded, type Row } from "../../table/row.ts";
 import type { Round } from "./round.ts";
@@ -36,6 +37,6 @@ export function startPrintingFailures(
 
 function failedRows(rows: readonly Row[]): EndedRow[] {
   return rows.filter(hasEnded).filter(({ result: { ending } }) =>
-    ending.grade === "invalid" || ending.grade === "failed"
+    isFailingGrade(ending.grade)
   );
 }

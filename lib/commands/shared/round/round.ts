@@ -6,6 +6,7 @@
 import { appendFileSync } from "node:fs";
 import {
   type Ending,
+  isFailingGrade,
   plainEnding,
 } from "../../../tools/diagnosis/analysis/ending.ts";
 import { textOf } from "../../../tools/languages/shared/folders.ts";
@@ -91,7 +92,7 @@ export function endingOfProgram(result: CommandResult): Ending {
 /** Whether a run has failed, or has no verdict but a proven cause. */
 export function isFinding({ grade, failureKind }: Ending): boolean {
   if (grade === "unknown") return failureKind !== undefined;
-  return grade === "invalid" || grade === "failed";
+  return isFailingGrade(grade);
 }
 
 /** Returns the notes that no earlier round has printed, and records them as printed. The caller must print them. */

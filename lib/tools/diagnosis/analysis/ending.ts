@@ -33,6 +33,11 @@ export interface Ending {
   failureKind?: string | undefined;
 }
 
+/** Whether a grade says that the program has failed. A run without a verdict has not. */
+export function isFailingGrade(grade: Grade): boolean {
+  return grade === "invalid" || grade === "failed";
+}
+
 /** Returns an ending without reservations. */
 export function plainEnding(grade: Grade): Ending {
   return { grade, reservations: [] };

@@ -6,6 +6,7 @@
 import { ALL_RULES } from "../../../testing/causes/rules/programs.ts";
 import type { Place } from "../../languages/shared/place.ts";
 import type { TestOptions } from "../../runner/options.ts";
+import { isFailingGrade } from "../analysis/ending.ts";
 import type { Margin, Senders, SourceLines } from "../analysis/source_lines.ts";
 import type { Summary } from "../analysis/summary.ts";
 import type { EndedRun, Examination } from "../examine.ts";
@@ -198,8 +199,7 @@ function listRemarks(summary: Summary, { options, search }: EndedRun): Note[] {
   }
   const remarks = [...common, ...search.remarks ?? []];
   // After a failure, the search's own remarks compare it with the challenge.
-  const hasFailed = summary.verdict === "invalid" ||
-    summary.verdict === "failed";
+  const hasFailed = isFailingGrade(summary.verdict);
   return hasFailed ? remarks : [...remarks, ...onlyIn("report", unofficial)];
 }
 

@@ -1,4 +1,5 @@
 /** Chooses the messages that a report's player marks as part of the failure. */
+import { isFailingGrade } from "../../diagnosis/analysis/ending.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import type { Arrow } from "../../diagnosis/story/story.ts";
 import type { SentMessage } from "../../runner/network.ts";
@@ -18,7 +19,7 @@ export function findBlamed(
 ): BlameLabels {
   const labels = new Map<SentMessage, string>();
   // The story of any other run shows a hint, which is no failure.
-  const hasFailed = grade === "invalid" || grade === "failed";
+  const hasFailed = isFailingGrade(grade);
   // The numbers of a repeat's messages mean nothing in this run.
   if (!hasFailed || story.run === "repeat") return labels;
   // A message that is shown only as context may have been lost by chance.
