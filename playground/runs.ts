@@ -3,6 +3,7 @@
  * simulated runs.
  */
 import type { LinkedOptions, LinkedRun } from "../lib/testing/sim/link.ts";
+import type { Intervention } from "../lib/testing/sim/mod.ts";
 import { SIMULATION_DEFAULTS } from "../lib/testing/sim/options.ts";
 
 /** The workloads whose nodes replicate by Raft. */
@@ -121,6 +122,16 @@ export function ownRun(workload: string): LinkedRun {
 export function withRequests(options: LinkedOptions): LinkedOptions {
   if (options.operations !== 0) return options;
   return { ...options, operations: OPERATIONS, clients: options.clients ?? 1 };
+}
+
+/** Returns a copy of a run that has no interventions, with the given ones. An empty list adds no field. */
+export function addInterventions(
+  run: LinkedRun,
+  interventions: readonly Intervention[],
+): LinkedRun {
+  const { options, ...rest } = run;
+  if (interventions.length === 0) return { ...rest, options };
+  return { ...rest, options: { ...options, interventions } };
 }
 
 /** Returns a run without its interventions. A run that has none is returned as it is. */

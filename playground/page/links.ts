@@ -11,6 +11,7 @@ import {
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import { findLessonOfRun } from "../lessons/of_run.ts";
 import { pointOf } from "../protocol.ts";
+import { addInterventions } from "../runs.ts";
 import { formatLinkView, type LinkView, parseLinkView } from "./link_view.ts";
 import {
   address,
@@ -50,9 +51,7 @@ export async function readAddress(): Promise<Link | undefined> {
 
 /** Returns a copy of the current run that has the given interventions. */
 export function withInterventions(changes: readonly Intervention[]): LinkedRun {
-  const { options, ...rest } = recipe.value;
-  if (changes.length === 0) return { ...rest, options };
-  return { ...rest, options: { ...options, interventions: changes } };
+  return addInterventions(recipe.value, changes);
 }
 
 /**

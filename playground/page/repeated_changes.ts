@@ -5,7 +5,7 @@
 import type { LinkedRun } from "../../lib/testing/sim/link.ts";
 import { canonical } from "../../lib/util/canonical.ts";
 import type { Point, Repeated, ScriptedRun } from "../protocol.ts";
-import { withoutInterventions } from "../runs.ts";
+import { addInterventions, withoutInterventions } from "../runs.ts";
 import { compile } from "./editor_module.ts";
 import { withInterventions } from "./links.ts";
 import { busy, interventions, playing } from "./model.ts";
@@ -31,9 +31,7 @@ export async function beginWithSameChanges(
     next,
   );
   if (!isCurrent()) return;
-  const run = changes.length === 0
-    ? next
-    : { ...next, options: { ...next.options, interventions: changes } };
+  const run = addInterventions(next, changes);
   lastRepetition.value = { original, run, leftOut };
   busy.value = false;
   await begin(run, to);
@@ -49,12 +47,11 @@ async function repeatChanges(
   const isSameRun =
     canonical(withoutInterventions(original)) === canonical(next);
   if (isSameRun || general.length === all.length) return unchanged;
-  const options = { ...next.options, interventions: general };
   try {
     return await remote.call(
       "repeated",
       await withScript(original),
-      await withScript({ ...next, options }),
+      await withScript(addInterventions(next, general)),
     );
   } catch { // the code has an error, which its run will show
     return unchanged;
