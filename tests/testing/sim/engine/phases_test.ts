@@ -174,7 +174,7 @@ Deno.test("the end: blames a real timer if the node waits for none of its own, d
   });
   match(
     violation!,
-    /^unfinished: the function of node.after\(200, …\).* not ended\. .*Real timers/,
+    /^unfinished: the function of node.after\(200, …\).* not ended\. .*Real timers.*use node\.sleep to wait$/,
   );
 });
 
