@@ -2,7 +2,6 @@
 import { Buffer } from "node:buffer";
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { assertEquals } from "@std/assert";
 import { main } from "../../../lib/commands/new/main.ts";
@@ -148,7 +147,7 @@ posixTest(
       true,
       true,
     ]);
-    delete process.env["INIT_CWD"];
+    using _unset = withVariables({ INIT_CWD: undefined });
     const { stderr } = await create(CLONE, "a");
     assertEquals(stderr.split(" is inside ")[0], `gyre new: ${CLONE}/a`);
   },

@@ -5,19 +5,15 @@ import { SIM } from "../../../lib/commands/sim/flags.ts";
 import { describeOwnNodes } from "../../../lib/commands/sim/own_nodes.ts";
 import { programsIn } from "../../../lib/tools/languages/programs.ts";
 import { parseWithoutHelp } from "../../../lib/util/command_line.ts";
-import { folderWith, posixTest } from "../../support/languages/fakes.ts";
+import { folderWith } from "../../support/languages/fakes.ts";
+import { testInOwnProcess, workingIn } from "../../support/own_process.ts";
 import { words } from "../helpers.ts";
 
 const NODE = "import sys\nfor line in sys.stdin:\n    pass\n";
 
 function inFolder<T>(files: Record<string, string>, run: () => T): T {
-  const home = Deno.cwd();
-  Deno.chdir(folderWith(files));
-  try {
-    return run();
-  } finally {
-    Deno.chdir(home);
-  }
+  using _ = workingIn(folderWith(files));
+  return run();
 }
 
 function lastLineOf(line: string, files: Record<string, string> = {}) {
@@ -25,7 +21,8 @@ function lastLineOf(line: string, files: Record<string, string> = {}) {
   return inFolder(files, () => describeOwnNodes(parsed)?.last);
 }
 
-posixTest(
+testInOwnProcess(
+  import.meta,
   "own nodes: only a search without the user's code has a notice",
   () => {
     const fact = "These were Gyre's own nodes.";
@@ -44,7 +41,8 @@ posixTest(
   },
 );
 
-posixTest(
+testInOwnProcess(
+  import.meta,
   "own nodes: in a folder with a program, a search tests that program",
   () => {
     const program = { "main.py": NODE };
@@ -75,8 +73,15 @@ posixTest(
   },
 );
 
-posixTest("own nodes: Gyre doesn't search a huge folder for programs", () => {
-  const notes = Array.from({ length: 300 }, (_, i) => [`f${i}/a/b.py`, NODE]);
-  const found = inFolder(Object.fromEntries(notes), () => programsIn(".", 10));
-  assertEquals(found.length, 5);
-});
+testInOwnProcess(
+  import.meta,
+  "own nodes: Gyre doesn't search a huge folder for programs",
+  () => {
+    const notes = Array.from({ length: 300 }, (_, i) => [`f${i}/a/b.py`, NODE]);
+    const found = inFolder(
+      Object.fromEntries(notes),
+      () => programsIn(".", 10),
+    );
+    assertEquals(found.length, 5);
+  },
+);

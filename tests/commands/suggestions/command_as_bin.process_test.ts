@@ -1,14 +1,14 @@
 /** A command in `--bin` gets the form that works. */
 import { assertEquals, assertThrows } from "@std/assert";
 import { join } from "node:path";
-import process from "node:process";
 import { REPLAY } from "../../../lib/commands/replay/flags.ts";
 import { readProgramWords } from "../../../lib/commands/program/program_words.ts";
 import { refuseCommandAsBin } from "../../../lib/commands/suggestions/command_as_bin.ts";
 import { TEST } from "../../../lib/commands/test_options/flags.ts";
 import { UsageError } from "../../../lib/util/command_line.ts";
-import { folderWith, posixTest } from "../../support/languages/fakes.ts";
+import { folderWith, withVariables } from "../../support/languages/fakes.ts";
 import { GO, PYTHON } from "../../support/commands/folder.ts";
+import { testInOwnProcess, workingIn } from "../../support/own_process.ts";
 
 const SCRIPT = "#!/bin/sh\n";
 const TOOLS = ["python3", "python3.9", "go", "sh", "npm"];
@@ -23,18 +23,13 @@ function inProject(use: (folder: string) => void): void {
     "main.py": PYTHON,
     "app/main.go": GO,
   });
-  const [cwd, path] = [Deno.cwd(), process.env["PATH"]];
-  Deno.chdir(folder);
-  process.env["PATH"] = join(folder, "tools");
-  try {
-    use(folder);
-  } finally {
-    Deno.chdir(cwd);
-    process.env["PATH"] = path;
-  }
+  using _cwd = workingIn(folder);
+  using _path = withVariables({ PATH: join(folder, "tools") });
+  use(folder);
 }
 
-posixTest(
+testInOwnProcess(
+  import.meta,
   "--bin: a command is split into a program and arguments that work in any folder",
   () =>
     inProject((folder) => {
@@ -68,7 +63,7 @@ posixTest(
           expected,
         ]);
       }
-      Deno.chdir("app");
+      using _ = workingIn("app");
       assertEquals(readProgramWords("go run -race -- -x"), {
         bin: ".",
         args: ["-x"],
@@ -77,7 +72,8 @@ posixTest(
     }),
 );
 
-posixTest(
+testInOwnProcess(
+  import.meta,
   "--bin: the corrected command keeps the user's options and arguments",
   () =>
     inProject(() => {

@@ -1,23 +1,24 @@
 import { readFileSync } from "node:fs";
-import process from "node:process";
 import { assert, assertStringIncludes } from "@std/assert";
 import { shellCommand } from "../../../lib/commands/suggestions/typed_command.ts";
 import { printTable } from "../../../lib/commands/table/print_table.ts";
 import { TEST } from "../../../lib/commands/test_options/flags.ts";
 import { parseWithoutHelp } from "../../../lib/util/command_line.ts";
 import fc from "../../support/fast_check.ts";
-import { folderWith, posixTest } from "../../support/languages/fakes.ts";
+import { folderWith } from "../../support/languages/fakes.ts";
+import { testInOwnProcess, workingIn } from "../../support/own_process.ts";
 import { MARK, VALUES } from "../../support/report/secret_values.ts";
 import { pathsIn } from "../../support/report/served.ts";
 import { resultWith } from "../../support/results.ts";
 import { captureConsole } from "../helpers.ts";
 
-posixTest(
+testInOwnProcess(
+  import.meta,
   "a stored table has no value of --env, of gyre.json or of a script",
   async () => {
     const folder = folderWith();
-    const before = process.cwd();
-    using _ = captureConsole();
+    using _cwd = workingIn(folder);
+    using _console = captureConsole();
     await fc.assert(
       fc.property(VALUES, VALUES, VALUES, (TYPED, SAVED, STATED) => {
         const args = ["1", "2", "--env", `TYPED=${TYPED}`];
@@ -46,12 +47,7 @@ posixTest(
           saved: { path: "gyre.json" },
         };
         const plan = { ids: ["1", "2"], named: [], unlisted: [], unsaved: [] };
-        process.chdir(folder);
-        try {
-          printTable({ gyre: "gyre" }, selection as never, plan, rows, []);
-        } finally {
-          process.chdir(before);
-        }
+        printTable({ gyre: "gyre" }, selection as never, plan, rows, []);
       }),
     );
     const tables = pathsIn(folder).filter((path) => path.endsWith(".txt"));

@@ -43,8 +43,8 @@ export function sourceIn(
   return { compiler, typed: "src", folder, file };
 }
 
-/** Sets environment variables until the result is disposed of. */
-export function withVariables(variables: Record<string, string>) {
+/** Sets or unsets environment variables until the result is disposed of. */
+export function withVariables(variables: Record<string, string | undefined>) {
   const { env } = process;
   // Deno.env would change them for the tests in other threads, too.
   process.env = { ...env, ...variables };

@@ -10,6 +10,7 @@ import {
 } from "../../../lib/tools/process/stack_signals.ts";
 import { isWindows } from "../../../lib/tools/system/system.ts";
 import { windows } from "../../../lib/tools/system/windows.ts";
+import { withVariables } from "../../support/languages/fakes.ts";
 import { outcome } from "../../support/outcome.ts";
 import { test } from "../../support/permissions.ts";
 import { replaced } from "../../support/replaced.ts";
@@ -18,17 +19,14 @@ import { readArguments } from "../../support/test_command.ts";
 /** Runs a function with a folder of files as the whole PATH. */
 function withPath(files: Record<string, string>, run: (dir: string) => void) {
   const dir = Deno.realPathSync(Deno.makeTempDirSync({ prefix: "é " }));
-  const { env } = process;
   for (const [name, text] of Object.entries(files)) {
     const mode = name.endsWith(".ts") ? 0o644 : 0o755;
     Deno.writeTextFileSync(join(dir, name), text, { mode });
   }
-  // Deno.env would change it for the tests in other threads, too.
-  process.env = { ...env, PATH: dir };
+  using _ = withVariables({ PATH: dir });
   try {
     run(dir);
   } finally {
-    process.env = env;
     Deno.removeSync(dir, { recursive: true });
   }
 }

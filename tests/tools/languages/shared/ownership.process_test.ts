@@ -19,6 +19,7 @@ import {
   warnOfForeignFiles,
 } from "../../../../lib/tools/languages/shared/ownership.ts";
 import { inFolder } from "../../../support/commands/folder.ts";
+import { withVariables } from "../../../support/languages/fakes.ts";
 import { hasPermissions, test } from "../../../support/permissions.ts";
 
 const isWindows = process.platform === "win32";
@@ -111,12 +112,8 @@ test(
 
 test("only root also trusts the user who has run sudo", () => {
   const idsOf = (userId: number, sudoId: string) => {
-    const original = process.env["SUDO_UID"];
-    process.env["SUDO_UID"] = sudoId;
-    const ids = listUserIds(userId);
-    if (original === undefined) delete process.env["SUDO_UID"];
-    else process.env["SUDO_UID"] = original;
-    return ids;
+    using _ = withVariables({ SUDO_UID: sudoId });
+    return listUserIds(userId);
   };
   assertEquals(idsOf(0, "1000"), [0, 1000]);
   assertEquals(idsOf(7, "1000"), [7]);
