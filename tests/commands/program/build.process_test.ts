@@ -2,7 +2,6 @@
 import { match } from "node:assert/strict";
 import { existsSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
-import process from "node:process";
 import { assertEquals, assertRejects } from "@std/assert";
 import {
   build,
@@ -38,7 +37,6 @@ import {
 } from "../../../lib/tools/report/terminal/command_result.ts";
 import { UsageError } from "../../../lib/util/command_line.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
-import { replaced } from "../../support/replaced.ts";
 import { resultWith } from "../../support/results.ts";
 import { readArguments } from "../../support/test_command.ts";
 import { posixTest, withVariables } from "../../support/languages/fakes.ts";
@@ -70,8 +68,7 @@ function fakeSource(error?: Error) {
   return { source, orders };
 }
 
-const withCache = () =>
-  replaced(process, { env: { ...process.env, XDG_CACHE_HOME: cache } });
+const withCache = () => withVariables({ XDG_CACHE_HOME: cache });
 
 test("build: each purpose has its target, and is built once for all challenges", async () => {
   using _ = withCache();
@@ -158,9 +155,7 @@ test("program: the folders of imports become absolute, and other variables stay"
 
 test("program: an empty name is refused, and a shell command gets advice", async () => {
   match(await refusal(() => resolveSourceOrProgram("", [])), /^--bin is empty/);
-  using _ = replaced(process, {
-    env: { ...process.env, PATH: dirname(Deno.execPath()) },
-  });
+  using _ = withVariables({ PATH: dirname(Deno.execPath()) });
   const advice = async (bin: string) =>
     (await refusal(() => resolveProgram(bin, []))).split(". To test")[1];
   assertEquals(
