@@ -2,7 +2,7 @@
  * Finds the numbers in JSON that would leave a node with another value.
  * `JSON.parse` rounds them silently, so only the text can tell.
  */
-import { findClosingQuote } from "./json_scan.ts";
+import { findClosingQuote } from "../../util/json_scan.ts";
 
 const QUOTE = '"'.charCodeAt(0);
 const POINT = ".".charCodeAt(0);

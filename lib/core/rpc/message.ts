@@ -5,7 +5,11 @@ import { isSafeInteger } from "../../util/is_integer.ts";
 import { describeLostContents } from "../../util/lost_contents.ts";
 import { orElse } from "../../util/or_else.ts";
 import { findChangedNumber } from "./exact_numbers.ts";
-import { countParts, mayExceedCount, pruneBelow } from "./json_scan.ts";
+import {
+  countParts,
+  mayExceedCount,
+  pruneBelow,
+} from "../../util/json_scan.ts";
 
 /** The body of a message. */
 export interface Body {

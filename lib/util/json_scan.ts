@@ -1,15 +1,24 @@
 /**
  * Scans a line of JSON without parsing it. `JSON.parse` is too slow on the oversized
- * lines that must be rejected.
+ * lines that must be rejected, and it rounds numbers silently.
  */
 
 const QUOTE = '"'.charCodeAt(0);
 const BACKSLASH = "\\".charCodeAt(0);
 const COLON = ":".charCodeAt(0);
+const COMMA = ",".charCodeAt(0);
+const POINT = ".".charCodeAt(0);
+const MINUS = "-".charCodeAt(0);
+const ZERO = "0".charCodeAt(0);
+const NINE = "9".charCodeAt(0);
 const OPENING_BRACKET = "[".charCodeAt(0);
 const OPENING_BRACE = "{".charCodeAt(0);
 const CLOSING_BRACKET = "]".charCodeAt(0);
 const CLOSING_BRACE = "}".charCodeAt(0);
+
+/** A JavaScript number keeps every decimal with fewer digits, within its range. */
+const MIN_UNSAFE_DIGITS = 16;
+const NUMBER = /[\d.eE+-]+/y;
 
 /**
  * Whether the characters in `chars` (opening brackets or colons) may occur more
@@ -38,13 +47,32 @@ export function mayExceedCount(
 
 /** Returns the number of objects, arrays and fields. */
 export function countParts(line: string): number {
+  return countOpeningsAnd(COLON, line);
+}
+
+/**
+ * Returns the number of values inside objects and arrays. An empty object or array
+ * counts as if it had one.
+ */
+export function countValues(line: string): number {
+  return countOpeningsAnd(COMMA, line);
+}
+
+function countOpeningsAnd(separator: number, line: string): number {
   let count = 0;
   for (let at = 0; at < line.length; at++) {
     const code = line.charCodeAt(at);
     if (code === QUOTE) at = findClosingQuote(line, at);
-    else if (isOpening(code) || code === COLON) count++;
+    else if (isOpening(code) || code === separator) count++;
   }
   return count;
+}
+
+/** Whether a line has objects or arrays that are nested deeper than `maxDepth`. */
+export function isDeeperThan(line: string, maxDepth: number): boolean {
+  // Pruning changes a line only if it has a value beyond the maximum depth.
+  return mayExceedCount(line, "[{", maxDepth) &&
+    pruneBelow(line, maxDepth) !== line;
 }
 
 /**
@@ -70,6 +98,45 @@ export function pruneBelow(line: string, maxDepth: number): string {
     }
   }
   return pruned + line.slice(copyFrom);
+}
+
+/** Returns the text of the first number that passes a test. */
+export function findNumber(
+  line: string,
+  test: (literal: string) => boolean,
+): string | undefined {
+  for (let at = 0; at < line.length; at++) {
+    const code = line.charCodeAt(at);
+    if (code === QUOTE) at = findClosingQuote(line, at);
+    else if (code === MINUS || isDigitOrPoint(code)) {
+      NUMBER.lastIndex = at;
+      NUMBER.test(line);
+      const literal = line.slice(at, NUMBER.lastIndex);
+      if (test(literal)) return literal;
+      at += literal.length - 1;
+    }
+  }
+  return undefined;
+}
+
+/** Whether a line has enough digits in a row for a number that may be rounded. */
+export function hasLongNumber(line: string): boolean {
+  // Each window of 16 characters is read backwards, so that one character that
+  // is not a digit usually rules out the whole window.
+  let windowStart = 0;
+  let at = MIN_UNSAFE_DIGITS - 1;
+  while (at < line.length) {
+    if (!isDigitOrPoint(line.charCodeAt(at))) {
+      windowStart = at + 1;
+      at += MIN_UNSAFE_DIGITS;
+    } else if (at === windowStart) return true;
+    else at--;
+  }
+  return false;
+}
+
+function isDigitOrPoint(code: number): boolean {
+  return (code >= ZERO && code <= NINE) || code === POINT;
 }
 
 function isOpening(code: number): boolean {

@@ -3,7 +3,7 @@ import {
   countParts,
   mayExceedCount,
   pruneBelow,
-} from "../../../lib/core/rpc/json_scan.ts";
+} from "../../lib/util/json_scan.ts";
 
 Deno.test("countParts: it counts objects, arrays and fields outside strings", () => {
   assertEquals(countParts('{"a[:":[1,{}],"\\"{\\\\":2}'), 5);
