@@ -327,5 +327,7 @@ test("only a few files use Deno, and only a few of the library use node:fs or no
     "protocols/raft/durable_files.ts",
     "protocols/raft/file_journal.ts",
     "protocols/raft/file_lock.ts",
+    "protocols/raft/journal_runtime.ts",
+    "protocols/raft/sync_note.ts",
   ]);
 });

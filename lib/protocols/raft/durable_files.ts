@@ -1,10 +1,11 @@
-/** Writes files so that a power cut can't undo the write. */
+/** File operations for data that must not be lost, even in a power cut. */
 import {
   closeSync,
   copyFileSync,
   fsyncSync,
   openSync,
   renameSync,
+  unlinkSync,
   writeFileSync,
 } from "node:fs";
 import { dirname } from "node:path";
@@ -23,11 +24,11 @@ export function appendDurably(path: string, text: string): void {
  */
 export function replaceDurably(
   path: string,
-  text: string,
+  contents: string | Uint8Array,
   beforeRename?: () => void,
 ): void {
   const tempPath = `${path}.new`;
-  syncToDisk(tempPath, "w", text);
+  syncToDisk(tempPath, "w", contents);
   beforeRename?.();
   renameSync(tempPath, path);
   syncDirectory(dirname(path));
@@ -38,6 +39,24 @@ export function copyDurably(from: string, to: string): void {
   syncToDisk(to, "r+"); // on Windows, fsync needs write access
 }
 
+export function removeDurably(path: string): void {
+  unlinkSync(path);
+  syncDirectory(dirname(path));
+}
+
+/**
+ * Reads a file, or returns `undefined` if it doesn't exist. Any other error is thrown,
+ * because taking an unreadable file for a missing one would discard its contents.
+ */
+export function unlessMissing<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if ((error as { code?: unknown }).code === "ENOENT") return undefined;
+    throw error;
+  }
+}
+
 /** Saves the names in a directory. Windows can't open directories. */
 function syncDirectory(path: string): void {
   if (platform !== "win32") syncToDisk(path, "r");
@@ -46,11 +65,11 @@ function syncDirectory(path: string): void {
 function syncToDisk(
   path: string,
   flags: "a" | "w" | "r" | "r+",
-  text?: string,
+  contents?: string | Uint8Array,
 ): void {
   const fd = openSync(path, flags);
   try {
-    if (text !== undefined) writeFileSync(fd, text);
+    if (contents !== undefined) writeFileSync(fd, contents);
     fsyncSync(fd);
   } finally {
     closeSync(fd);

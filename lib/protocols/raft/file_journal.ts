@@ -13,12 +13,22 @@ import {
 } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { argv } from "node:process";
-import { isObject } from "../../util/is_object.ts";
-import { orElse } from "../../util/or_else.ts";
-import { appendDurably, copyDurably, replaceDurably } from "./durable_files.ts";
+import {
+  appendDurably,
+  copyDurably,
+  replaceDurably,
+  unlessMissing,
+} from "./durable_files.ts";
 import { lockJournal, type Unlock } from "./file_lock.ts";
 import type { Journal } from "./journal.ts";
 import { summarizeJournal } from "./journal_contents.ts";
+import {
+  describeLoss,
+  type SplitJournal,
+  splitJournal,
+} from "./journal_end.ts";
+import { checkRuntime } from "./journal_runtime.ts";
+import { SyncNote } from "./sync_note.ts";
 
 /**
  * Detects changes to a file: appending changes the size, and replacing changes the
@@ -29,6 +39,8 @@ interface FileVersion {
   size: number;
   /** Whether this process has moved the file away, and thus expects it to be missing. */
   isSetAside?: boolean;
+  /** The file's note. Set only after a write, so the file has no unfinished end. */
+  note?: SyncNote;
 }
 
 /**
@@ -36,6 +48,10 @@ interface FileVersion {
  * process has ended, even after a power cut. Each line is on the disk before
  * `append` or `replace` returns. In Deno it needs `--allow-read` and
  * `--allow-write` for the file's directory.
+ *
+ * A file beside the journal notes how far it has been synced, so that `read`
+ * notices a lost end. `replace` moves an unfinished write to a file with the
+ * suffix `.dropped`, and logs that.
  *
  * The first write locks the journal against other processes, until
  * {@linkcode FileJournal.unlock} or the end of the process.
@@ -57,15 +73,23 @@ export class FileJournal implements Journal {
   #version: FileVersion | undefined;
   /** Set while this object has the lock. */
   #unlock: Unlock | undefined;
+  #log: (text: string) => void = console.error;
 
   /**
    * Creates the journal without touching the disk. The first write creates the
    * file.
    *
    * @param path The file's path. Its directory must exist.
+   * @throws {Error} The runtime is Bun on Windows or macOS.
    */
   constructor(path: string) {
+    checkRuntime();
     this.#path = path;
+  }
+
+  /** Sends the messages about dropped bytes to `log` instead of stderr. */
+  logTo(log: (text: string) => void): void {
+    this.#log = log;
   }
 
   /**
@@ -88,51 +112,91 @@ export class FileJournal implements Journal {
     this.#unlock = undefined;
   }
 
+  /**
+   * Returns the complete lines, oldest first. A missing file has none.
+   *
+   * @throws {Error} The file is empty, or lacks bytes that had been synced.
+   */
   read(): readonly string[] {
-    try {
-      this.#version = this.#readVersion();
-      const text = withPermissionHint(() => readFileSync(this.#path, "utf8"));
-      return splitIntoCompleteLines(text);
-    } catch (error) {
-      if ((error as { code?: unknown }).code === "ENOENT") return [];
-      throw error; // the file may exist: returning [] would discard its lines
-    }
+    const version = this.#readVersion();
+    this.#version = version;
+    const contents = unlessMissing(() => this.#readContents());
+    if (contents === undefined) return [];
+    const loss = withPermissionHint(() => describeLoss(this.#path, contents));
+    if (loss === undefined) return contents.lines;
+    // A reader has no lock, so a writer may have raised the note in the meantime.
+    if (!isSameVersion(version, this.#readVersion())) return this.read();
+    throw new Error(loss);
   }
 
   append(line: string): void {
     this.lock();
     const before = this.#assertUnchanged();
-    const shouldExist = this.#version !== undefined &&
-      !this.#version.isSetAside;
-    if (shouldExist && before === undefined) {
+    if (before === undefined) {
       // Appending would recreate the deleted file without its earlier lines.
-      throw new Error(`${this.#path} has been removed`);
+      const shouldExist = this.#version && !this.#version.isSetAside;
+      if (shouldExist) throw new Error(`${this.#path} has been removed`);
+      return this.replace(line); // the first line must be written atomically
     }
+    const note = this.#findNote();
     this.#version = undefined; // an error may leave a part of the line
     withPermissionHint(() => appendDurably(this.#path, `${line}\n`));
     const after = this.#readVersion();
-    const wasReplaced = before !== undefined && before.inode !== after?.inode;
-    if (wasReplaced) {
+    if (after?.inode === before.inode) {
+      this.#version = { ...after, note };
+      withPermissionHint(() => note.write(after.size));
+    } else {
       // Another process replaced the file during the write, so the line may be
       // lost. Keeping the stale version makes this write and all later writes
       // throw.
       this.#version = before;
       this.#assertUnchanged();
-    } else {
-      this.#version = after;
     }
   }
 
   replace(line: string): void {
+    this.#rewrite(line, () => {
+      this.#keepUnfinishedEnd(this.#log);
+      this.#findNote().remove();
+    });
+  }
+
+  /**
+   * Replaces the file with one line.
+   *
+   * @param leaveOldFile Called just before an existing file is replaced.
+   */
+  #rewrite(line: string, leaveOldFile: () => void): void {
     this.lock();
     this.#assertUnchanged();
+    const note = new SyncNote(this.#path, line);
     withPermissionHint(() =>
       replaceDurably(this.#path, `${line}\n`, () => {
-        this.#assertUnchanged(); // again, because syncing to disk takes time
+        const old = this.#assertUnchanged(); // again, because syncing takes time
+        // An earlier journal may have had the same first line, and been longer.
+        note.removeDurably();
+        if (old !== undefined) leaveOldFile();
         this.#version = undefined; // an error may come after the rename
       })
     );
-    this.#version = this.#readVersion();
+    const version = this.#readVersion();
+    this.#version = version && { ...version, note };
+  }
+
+  /** Copies the bytes after the last complete line to a file, if there are any. */
+  #keepUnfinishedEnd(log: (text: string) => void): void {
+    if (this.#version?.note) return; // this object has written the last line
+    const { length, unfinished } = this.#readContents();
+    if (unfinished.length === 0) return;
+    const keptPath = findUnusedPath(`${this.#path}.dropped`);
+    replaceDurably(keptPath, unfinished);
+    log(
+      `the journal ${this.#path} ends in an unfinished write: its last ${unfinished.length} bytes, from offset ${length}, are dropped and kept in ${keptPath}`,
+    );
+  }
+
+  #findNote(): SyncNote {
+    return this.#version?.note ?? this.#readContents().note;
   }
 
   /**
@@ -151,19 +215,25 @@ export class FileJournal implements Journal {
       return;
     }
     const backupPath = findUnusedPath(`${this.#path}.old`);
+    const summary = summarizeJournal(new FileJournal(this.#path));
+    // The note stays, so that it applies again if the backup is renamed back.
     if (line === undefined) {
       withPermissionHint(() => renameSync(this.#path, backupPath));
       if (this.#version) this.#version.isSetAside = true;
     } else {
       // Copy instead of renaming, so that the journal exists at every moment.
       withPermissionHint(() => copyDurably(this.#path, backupPath));
-      this.replace(line);
+      this.#rewrite(line, () => this.#keepUnfinishedEnd(log));
     }
-    const summary = summarizeJournal(new FileJournal(backupPath));
     const details = summary
       ? ` (cluster ${summary.cluster}, last entry ${summary.lastIndex})`
       : "";
     log(`the journal ${this.#path}${details} is set aside as ${backupPath}`);
+  }
+
+  #readContents(): SplitJournal {
+    const bytes = withPermissionHint(() => readFileSync(this.#path));
+    return splitJournal(this.#path, bytes);
   }
 
   /** Returns `undefined` if the file doesn't exist. */
@@ -183,9 +253,7 @@ export class FileJournal implements Journal {
     const current = this.#readVersion();
     const known = this.#version;
     if (current === undefined || known === undefined) return current;
-    if (current.inode === known.inode && current.size === known.size) {
-      return current;
-    }
+    if (isSameVersion(known, current)) return current;
     throw new Error(
       `another process has written to ${this.#path}: stop one of the two`,
     );
@@ -211,11 +279,13 @@ export class FileJournal implements Journal {
  * directory.
  * @returns A function that opens a node's journal, for the `journal` option of
  * a `Replica`.
- * @throws {Error} The directory can't be created or read.
+ * @throws {Error} The directory can't be created or read, or the runtime is Bun on
+ * Windows or macOS.
  */
 export function journalsIn(
   directory: string,
 ): (nodeId: string) => FileJournal {
+  checkRuntime();
   const path = resolve(directory);
   withPermissionHint(() => {
     mkdirSync(path, { recursive: true });
@@ -224,22 +294,8 @@ export function journalsIn(
   return (nodeId) => new FileJournal(join(path, encodeURIComponent(nodeId)));
 }
 
-/**
- * Splits text into lines, and drops an unfinished write at the end. A whole record is
- * never dropped, even if its line break is missing or damaged.
- */
-function splitIntoCompleteLines(text: string): string[] {
-  const lines = text.split("\n");
-  const ending = lines.pop() ?? "";
-  // The first line is written atomically, so it can only be damaged.
-  const isUnfinished = lines.length > 0 && !isJsonObject(ending) &&
-    !isJsonObject(ending.slice(0, -1));
-  if (ending !== "" && !isUnfinished) lines.push(ending);
-  return lines;
-}
-
-function isJsonObject(text: string): boolean {
-  return isObject(orElse(() => JSON.parse(text), undefined));
+function isSameVersion(a?: FileVersion, b?: FileVersion): boolean {
+  return a?.inode === b?.inode && a?.size === b?.size;
 }
 
 /** Returns the first of `path`, `path.2`, `path.3` and so on that doesn't exist. */

@@ -40,6 +40,13 @@ export interface Journal {
   lock?(): void;
   /** Ends the lock. Called when the node has closed. */
   unlock?(): void;
+  /**
+   * Gives the journal a way to write to the node's log, such as when it drops an
+   * unfinished write. A replica calls this before any other method.
+   *
+   * @param log Writes a message to the log.
+   */
+  logTo?(log: (text: string) => void): void;
 }
 
 /**
@@ -62,6 +69,7 @@ export function openJournal(
     setAside: () => warnIfAsync(journal.setAside?.(), "journal.setAside", node),
     lock: () => requireSync(journal.lock?.(), "journal.lock"),
     unlock: () => warnIfAsync(journal.unlock?.(), "journal.unlock", node),
+    logTo: (log) => warnIfAsync(journal.logTo?.(log), "journal.logTo", node),
   };
 }
 

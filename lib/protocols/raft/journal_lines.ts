@@ -34,7 +34,12 @@ export function seal(record: object, previous?: number): SealedLine {
 }
 
 function formatEnding(checksum: number): string {
-  return `,"crc":"${checksum.toString(16).padStart(8, "0")}"}`;
+  return `,"crc":"${formatChecksum(checksum)}"}`;
+}
+
+/** Returns a checksum as eight hexadecimal digits. */
+export function formatChecksum(checksum: number): string {
+  return checksum.toString(16).padStart(8, "0");
 }
 
 /**
@@ -81,7 +86,10 @@ function parseRecord(line: string, index: number): Record<string, unknown> {
 
 function damageError(index: number, problem: string): Error {
   const lineNumber = index + 1;
-  return new Error(
-    `the journal is damaged, as line ${lineNumber} ${problem}. If a majority of the nodes still has its data, move the file away, and this node gets the data from them. Otherwise this file may have the only copy`,
-  );
+  return new Error(describeDamage(`line ${lineNumber} ${problem}`));
+}
+
+/** Returns the text of an error about a damaged journal, with the advice for it. */
+export function describeDamage(finding: string): string {
+  return `the journal is damaged, as ${finding}. If a majority of the nodes still has its data, move the file away, and this node gets the data from them. Otherwise this file may have the only copy`;
 }

@@ -171,7 +171,10 @@ export class JournaledRaft {
       };
     }
     const storage = this.#useJournal(() => {
-      this.#journal ??= openJournal(journal, this.#node);
+      if (this.#journal === undefined) {
+        this.#journal = openJournal(journal, this.#node);
+        this.#journal.logTo((text) => logFailure(this.#node, new Error(text)));
+      }
       const usable = claimJournal(this.#journal, this.#node);
       return new RaftStorage(usable, id, founders, nodeIds, isInTest);
     });

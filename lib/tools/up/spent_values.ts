@@ -6,9 +6,12 @@
  * cluster, or the "successor" that the recovery creates, has served clients. So
  * the highest spent number of each cluster is all that must be stored.
  */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { replaceDurably } from "../../protocols/raft/durable_files.ts";
-import { FileJournal } from "../../protocols/raft/file_journal.ts";
+import {
+  replaceDurably,
+  unlessMissing,
+} from "../../protocols/raft/durable_files.ts";
 import {
   clusterOf,
   examineClusters,
@@ -61,8 +64,8 @@ export class SpentValues {
     const { id, directory, source } = options;
     this.#path = join(directory, `${id}.spent`);
     try {
-      const [line = "{}"] = new FileJournal(this.#path).read();
-      Object.assign(this.numbers, JSON.parse(line));
+      const text = unlessMissing(() => readFileSync(this.#path, "utf8"));
+      Object.assign(this.numbers, JSON.parse(text ?? "{}"));
     } catch (error) {
       if (source?.id !== id) return; // the other nodes will supply the numbers
       const message = errorMessage(error);

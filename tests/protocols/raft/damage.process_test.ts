@@ -27,8 +27,13 @@ function open(lines: readonly string[]) {
 }
 
 function linesOf(bytes: Uint8Array): readonly string[] {
-  Deno.writeFileSync(`${folder}/copy`, bytes);
-  return new FileJournal(`${folder}/copy`).read();
+  const path = `${folder}/n1`;
+  Deno.writeFileSync(path, bytes);
+  try {
+    return new FileJournal(path).read();
+  } finally {
+    Deno.removeSync(path); // overwriting a file is much slower, as ext4 flushes it
+  }
 }
 
 test("a journal with any one changed byte is refused as damaged", () => {
@@ -40,7 +45,9 @@ test("a journal with any one changed byte is refused as damaged", () => {
     const isNearAnEnd = at < 12 || at > original.length - 20;
     const others = isNearAnEnd ? [0, LINE_BREAK, 32, 51, 53, 255] : [];
     for (const changed of [flipped, ...others]) {
-      if (changed === byte) continue;
+      // A power cut may leave that, and no record is lost: see crash.process_test.ts.
+      const lacksOnlyLineBreak = changed === 0 && at === original.length - 1;
+      if (changed === byte || lacksOnlyLineBreak) continue;
       const lines = linesOf(original.with(at, changed));
       assertThrows(() => open(lines), Error, DAMAGED, `${changed} at ${at}`);
     }

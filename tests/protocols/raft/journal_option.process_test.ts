@@ -28,10 +28,10 @@ function temporary(): string {
   return Deno.makeTempDirSync({ prefix: "gyre-journal-" });
 }
 
-/** Returns the names in a directory, without those of locks. */
+/** Returns the names in a directory, without those of locks and notes. */
 function journalsOf(directory: string): string[] {
   return [...Deno.readDirSync(directory)].map(({ name }) => name)
-    .filter((name) => !name.includes(".lock")).sort();
+    .filter((name) => !/\.(lock|synced)/.test(name)).sort();
 }
 
 /** Processes of `gyre lin-kv` that share a directory, and the network between them. */
@@ -237,6 +237,31 @@ journalTest(
       "another directory",
     );
     assertEquals(journalsOf(journal), ["n1"]);
+    Deno.removeSync(journal, { recursive: true });
+  },
+);
+
+journalTest(
+  "--journal: a test's `init` fails if the journal has lost its end, but a node whose journal is outdated starts",
+  async () => {
+    const journal = temporary();
+    await alone("lin-kv", { journal }, 0);
+    const [firstLine] = Deno.readTextFileSync(`${journal}/n1`).split("\n");
+    Deno.writeTextFileSync(`${journal}/n1`, `${firstLine}\n`);
+    const setUp = await SUBCOMMANDS["lin-kv"]!.load({ ...TIMEOUTS, journal });
+    const replyTo = async (fields: Json) => {
+      const test = new TestNode((node) => setUp(node), { init: false });
+      const init = { type: "init", msg_id: 0, node_id: "n1", node_ids: ["n1"] };
+      const body = { ...init, ...fields };
+      await test.deliver(
+        JSON.stringify({ id: 0, src: "c0", dest: "n1", body }),
+      );
+      return test.messages[0]!.body;
+    };
+    assertStringIncludes(`${(await replyTo({}))["text"]}`, "is damaged");
+    assertEquals(journalsOf(journal), ["n1"]);
+    assertEquals((await replyTo({ journal_outdated: true })).type, "init_ok");
+    assertEquals(journalsOf(journal), ["n1.old"]);
     Deno.removeSync(journal, { recursive: true });
   },
 );

@@ -38,6 +38,32 @@ test("the data survives a restart, and a damaged journal gives no wrong value", 
   assertEquals(Deno.readTextFileSync(path), damaged);
 });
 
+test("a journal whose end is zeroed keeps its node out, gyre status says why, and --new starts afresh", async () => {
+  await using server = await Server.start();
+  await using c1 = await client(server.address);
+  const directory = Deno.makeTempDirSync({ dir: temporary });
+  const nats = ["--nats", server.address];
+  const args = ["lin-kv", "--nodes", "n1", "--journals", directory, ...nats];
+  {
+    await using _up = await Up.start(args);
+    await retry(() => c1.node.rpc("n1", WRITE));
+  }
+  const path = join(directory, "n1");
+  const damaged = Deno.readFileSync(path).fill(0, -20);
+  Deno.writeFileSync(path, damaged);
+  {
+    await using up = await Up.start(args);
+    await up.line(/^n1 .*the journal is damaged/);
+    await retry(async () => {
+      const { stdout } = await output(["status", ...nats]);
+      assertStringIncludes(stdout.replaceAll(/\s+/g, " "), "had been synced");
+    });
+  }
+  await using _up = await Up.start([...args, "--new"]);
+  await retry(() => c1.node.rpc("n1", WRITE));
+  assertEquals(Deno.readFileSync(`${path}.old`), damaged);
+});
+
 test("neither a second cluster nor a test takes the journals of a cluster", async () => {
   await using server = await Server.start();
   await using c1 = await client(server.address);

@@ -7,6 +7,7 @@ import {
 } from "@std/assert";
 import { join } from "node:path";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
+import { FileJournal } from "../../../lib/protocols/raft/file_journal.ts";
 import { clusterNameOf } from "../../../lib/protocols/raft/identity.ts";
 import { describeWait, Recovery } from "../../../lib/tools/up/recovery.ts";
 import { reserveJournal } from "../../../lib/tools/up/reserve_journal.ts";
@@ -172,6 +173,23 @@ test("--recover: a wait names the nodes that must start, and those that run anot
     "waits for 1 more of n2,n3 to start with the same --recover",
     "waits for n2,n3 to start with the same --recover. Another cluster runs on n2 and n3: to give up its data, stop it, then use new directories there",
   ]);
+});
+
+test("--recover: a journal that has lost its end is no source, and its node claims no data", async () => {
+  const [directory, old] = [folderWith(), await oldCluster()];
+  for (const id of ["n1", "n2"]) {
+    const [first, ...rest] = new FileJournal(join(recorded(id), id)).read();
+    const journal = new FileJournal(join(directory, id));
+    journal.replace(first!);
+    for (const line of rest) journal.append(line);
+    journal.append("{}");
+    journal.unlock();
+    const path = join(directory, id);
+    Deno.truncateSync(path, Deno.statSync(path).size - "{}\n".length);
+  }
+  assertThrows(() => recovering("n1", directory, old), Error, "is damaged");
+  const { state } = recovering("n2", directory, old).recovery;
+  assertEquals(state.journal, undefined);
 });
 
 test("--recover: only the source fails at once for a damaged journal", () => {

@@ -10,6 +10,9 @@ const LATENCY_MS = 1;
 
 /** Nodes that can be killed and started, and a client that asks them. */
 export class Cluster {
+  /** The warnings and errors of all nodes. */
+  readonly logged: string[] = [];
+  readonly #nodeIds: readonly string[];
   readonly #directory: string;
   readonly #clock = new VirtualClock();
   readonly #nodes = new Map<string, Node>();
@@ -24,7 +27,13 @@ export class Cluster {
    * @param messageId The number of the first message: 0 in a new cluster.
    * @param isIndependent Whether nodes start as under `gyre up`.
    */
-  constructor(directory: string, messageId = 0, isIndependent = false) {
+  constructor(
+    directory: string,
+    messageId = 0,
+    isIndependent = false,
+    nodeIds = NODE_IDS,
+  ) {
+    this.#nodeIds = nodeIds;
     this.#launch = isIndependent ? { restarted: false } : {};
     this.#directory = directory;
     this.#messageId = messageId;
@@ -36,6 +45,9 @@ export class Cluster {
       const node = new Node({
         clock: this.#clock,
         firstMsgId: this.#messageId * 1000,
+        log: (level, text) => {
+          if (level === "warn" || level === "error") this.logged.push(text);
+        },
       });
       linKv(node, {
         compactAfter: 20,
@@ -46,7 +58,7 @@ export class Cluster {
       const body = {
         type: "init",
         node_id: id,
-        node_ids: NODE_IDS,
+        node_ids: this.#nodeIds,
         ...this.#launch,
       };
       node.receive(this.#envelope("c0", id, body));
@@ -64,7 +76,7 @@ export class Cluster {
   /** The node that leads now; `undefined` if none does. */
   get leader(): string | undefined {
     const isLeader = (node: Node) => raftOf(node)?.role === "leader";
-    return NODE_IDS.find((id) => {
+    return this.#nodeIds.find((id) => {
       const node = this.#nodes.get(id);
       return node !== undefined && isLeader(node);
     });
@@ -89,6 +101,17 @@ export class Cluster {
     const msg_id = this.send(id, body);
     while (!this.#replies.has(msg_id)) await this.advance(LATENCY_MS);
     return this.#replies.get(msg_id)!;
+  }
+
+  /** Sends a request, and returns the reply that has come after `ms`, if any. */
+  async askFor(
+    ms: number,
+    id: string,
+    body: SendBody,
+  ): Promise<Body | undefined> {
+    const msg_id = this.send(id, body);
+    await this.advance(ms);
+    return this.#replies.get(msg_id);
   }
 
   /** Sends a request, and returns its `msg_id`. */
