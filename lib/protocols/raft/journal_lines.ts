@@ -6,11 +6,13 @@
 import { show } from "../../core/rpc/message.ts";
 import { crc32 } from "../../util/crc32.ts";
 import { isObject } from "../../util/is_object.ts";
+import { parseJson, stringifyJson } from "../../util/json.ts";
 import { orElse } from "../../util/or_else.ts";
 
 /** The format that is written, in the field `format` of the first line. */
-export const FORMAT = 4;
-/** These formats are only read. Format 1 has no field `format`. */
+export const FORMAT = 5;
+const FORMATS_WITH_CHECKSUMS: readonly unknown[] = [4, FORMAT];
+/** Format 1 has no field `format`. */
 const FORMATS_WITHOUT_CHECKSUMS: readonly unknown[] = [undefined, 1, 2, 3];
 
 const ENDING_LENGTH = formatEnding(0).length;
@@ -28,7 +30,7 @@ export interface SealedLine {
  * @param previous The checksum of the previous line, if there is one.
  */
 export function seal(record: object, previous?: number): SealedLine {
-  const contents = JSON.stringify(record).slice(0, -"}".length);
+  const contents = stringifyJson(record).slice(0, -"}".length);
   const checksum = crc32(contents, previous);
   return { line: contents + formatEnding(checksum), checksum };
 }
@@ -52,10 +54,11 @@ export function readRecords(lines: readonly string[]): object[] {
   if (firstLine === undefined) return [];
   const { format, crc } = parseRecord(firstLine, 0);
   // Damage to one of these two fields must not turn the check off.
-  const hasChecksums = format === FORMAT || crc !== undefined;
+  const needsChecksums = FORMATS_WITH_CHECKSUMS.includes(format);
+  const hasChecksums = needsChecksums || crc !== undefined;
   // The first line's checksum tells a newer format from a damaged number.
   if (hasChecksums) verifyChecksums([firstLine]);
-  if (format !== FORMAT && !FORMATS_WITHOUT_CHECKSUMS.includes(format)) {
+  if (!needsChecksums && !FORMATS_WITHOUT_CHECKSUMS.includes(format)) {
     const found = show(format);
     throw new Error(
       `the journal has format ${found}, but this version reads only formats up to ${FORMAT}: use the version that wrote it, or a new journal in a new cluster`,
@@ -79,7 +82,7 @@ function verifyChecksums(lines: readonly string[]): void {
 }
 
 function parseRecord(line: string, index: number): Record<string, unknown> {
-  const record: unknown = orElse(() => JSON.parse(line), undefined);
+  const record: unknown = orElse(() => parseJson(line), undefined);
   if (isObject(record)) return record;
   throw damageError(index, `is not a JSON object: ${show(line)}`);
 }

@@ -77,8 +77,8 @@ test("a missing, repeated or swapped line is damage too", () => {
 });
 
 test("a newer format with a right checksum is not called damaged", () => {
-  const lines = [seal({ format: 5 }).line, "in another notation"];
-  assertThrows(() => open(lines), Error, "the journal has format 5");
+  const lines = [seal({ format: 99 }).line, "in another notation"];
+  assertThrows(() => open(lines), Error, "the journal has format 99");
 });
 
 test("with any byte of one journal changed, that node stays out, and the others give the right values", async () => {

@@ -2,6 +2,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { FileJournal } from "../../../lib/protocols/raft/file_journal.ts";
 import { summarizeJournal } from "../../../lib/protocols/raft/journal_contents.ts";
+import { FORMAT } from "../../../lib/protocols/raft/journal_lines.ts";
 import { linKv } from "../../../lib/mod.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 import { journalTest } from "./locking.ts";
@@ -50,7 +51,7 @@ for (const version of [1, 2, 3, 4]) {
       cluster.start(...NODE_IDS);
       assertEquals(await read(cluster), acknowledged);
       for (const id of NODE_IDS) {
-        assertEquals(formatOf(id), 4);
+        assertEquals(formatOf(id), FORMAT);
       }
       // The replaced entry of a former leader does not come back.
       const lost = await cluster.ask("n1", { type: "read", key: "lost" });
@@ -85,7 +86,7 @@ journalTest(
     Deno.writeTextFileSync(`${path}.new`, '{"format":4,"sta');
     const summary = summarizeJournal(new FileJournal(path));
     await test.advance(600);
-    assertStringIncludes(Deno.readTextFileSync(path), '{"format":4,');
+    assertStringIncludes(Deno.readTextFileSync(path), `{"format":${FORMAT},`);
     assertEquals(summarizeJournal(new FileJournal(path)), summary);
     await test.node.close();
     Deno.removeSync(directory, { recursive: true });
@@ -111,7 +112,7 @@ journalTest(
     assertEquals(errors.length, 1);
     assertStringIncludes(
       errors[0]![1],
-      "the journal has format 99, but this version reads only formats up to 4: use the version that wrote it, or a new journal in a new cluster",
+      `the journal has format 99, but this version reads only formats up to ${FORMAT}: use the version that wrote it, or a new journal in a new cluster`,
     );
     assertEquals(Deno.readTextFileSync(path), lines);
     Deno.removeSync(path);

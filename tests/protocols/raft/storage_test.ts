@@ -6,6 +6,7 @@ import {
   MemoryJournal,
 } from "../../../lib/protocols/raft/journal.ts";
 import type { Log } from "../../../lib/protocols/raft/log.ts";
+import { FORMAT } from "../../../lib/protocols/raft/journal_lines.ts";
 import { RaftStorage } from "../../../lib/protocols/raft/storage.ts";
 
 const NODE_IDS = ["n1", "n2", "n3"];
@@ -89,6 +90,17 @@ Deno.test("storage: a restarted member has the last saved state after any change
   }));
 });
 
+Deno.test("storage: large integers keep their digits, in a change and in the first line", () => {
+  const journal = new MemoryJournal();
+  const start = () => new RaftStorage(journal, "n1/0", ["n1/0"], ["n1"]);
+  const storage = start();
+  const entry = { term: 1, command: [2n ** 64n + 1n, 2 ** 60, 1e21] };
+  storage.stored.log.append(entry);
+  storage.save(storage.stored);
+  assertEquals(start().stored.log.slice(1), [entry]);
+  assertEquals(start().stored.log.slice(1), [entry]);
+});
+
 Deno.test("storage: an unchanged state is not written", () => {
   const journal = new MemoryJournal();
   const storage = new RaftStorage(journal, "n1/0", MEMBERS, NODE_IDS);
@@ -132,7 +144,7 @@ Deno.test("storage: a line has only the change, and a new cluster replaces all l
   stored.log.truncate(2);
   storage.save(stored);
   const [first, ...changes] = lines();
-  assertEquals(first.format, 4);
+  assertEquals(first.format, FORMAT);
   assertEquals(changes.map(({ same, entries }) => [same, entries]), [
     [0, [{ term: 1 }]],
     [1, [{ term: 2 }]],
@@ -141,7 +153,7 @@ Deno.test("storage: a line has only the change, and a new cluster replaces all l
   storage.enter("n1/a", ["n1/a"]);
   storage.rewriteIfNeeded(stored);
   assertEquals(lines().map(({ format, member }) => [format, member]), [[
-    4,
+    FORMAT,
     "n1/a",
   ]]);
 });
