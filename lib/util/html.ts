@@ -29,21 +29,22 @@ const CODE_OR_TEXT = new RegExp(
 );
 
 /**
- * Applies `transform` to every text node and `aria-label` in `html`, leaving tags,
- * scripts and styles intact. Text before the first tag is skipped. `transform` receives
- * and returns unescaped text.
+ * Passes all text nodes and `aria-label`s of `html` to `transform`, unescaped and in
+ * order, and puts its results in their places. Tags, scripts and styles stay intact.
+ * Text before the first tag is skipped.
  */
-export function mapText(
+export function mapTexts(
   html: string,
-  transform: (text: string) => string,
+  transform: (texts: readonly string[]) => readonly string[],
 ): string {
+  const isText = (part: string) => !part.startsWith("<");
+  const parts = html.match(CODE_OR_TEXT) ?? [];
+  const results = transform(parts.filter(isText).map(decodeEntities)).values();
   return html.replace(CODE_OR_TEXT, (part) => {
-    const isCode = part.startsWith("<");
-    if (isCode) return part;
-    const text = decodeEntities(part);
-    const transformed = transform(text);
+    if (!isText(part)) return part;
+    const { value: result = "" } = results.next();
     // Unchanged text is kept as it is, because `escape` doesn't restore every entity.
-    return transformed === text ? part : escape(transformed);
+    return result === decodeEntities(part) ? part : escape(result);
   });
 }
 

@@ -1,16 +1,19 @@
 /**
- * Truncates node output without leaking secrets. Reports redact a secret by
- * searching for its full value, so they would miss a secret that was cut in half.
- * These functions therefore redact any secret that spans a cut. The redaction
- * mark and the ellipsis can make a result longer than the requested length.
+ * Truncates node output without leaking secrets. Nobody could recognize the
+ * remains of a secret after a cut, so these functions hide any secret that spans
+ * one. The placeholder and the ellipsis can make a result longer than the
+ * requested length.
  */
-import { HIDDEN, listSpellings } from "./secrets.ts";
+import { HIDDEN, Hider } from "./secrets.ts";
+
+/** The number of characters beyond a cut that are enough to recognize a secret, even if it is escaped. */
+const CONTEXT_LENGTH = 500;
 
 /**
  * The secrets registered in this thread. This is module state because text is
  * truncated in many places that have no access to the run's options.
  */
-const secrets = new Set<string>();
+let hider: Hider | undefined;
 
 /**
  * Registers the values of environment variables as secrets that truncation must not
@@ -21,15 +24,13 @@ export function registerSecrets(
 ): void {
   for (const [name, value] of Object.entries(env)) {
     if (!value) continue;
-    const spellings = listSpellings(value);
-    // A value too short to redact on its own is only protected as `NAME=value`.
-    if (spellings.length === 0) secrets.add(`${name}=${value}`);
-    for (const spelling of spellings) secrets.add(spelling);
+    hider ??= new Hider([]);
+    hider.add({ name, value });
   }
 }
 
 /**
- * Like `text.slice(from, to)`, but redacts any secret that spans either boundary.
+ * Like `text.slice(from, to)`, but hides any secret that spans either boundary.
  * The indices must not be negative.
  */
 export function excerpt(
@@ -37,9 +38,18 @@ export function excerpt(
   from: number,
   to: number = text.length,
 ): string {
+  const isCut = from > 0 || to < text.length;
+  if (!hider || !isCut) return text.slice(from, to);
+  const offset = Math.max(0, from - CONTEXT_LENGTH);
+  const ranges = hider.find(text.slice(offset, to + CONTEXT_LENGTH), true);
   // Move each boundary inwards, past any secret that it would split.
-  const start = findSecretRangeAt(text, from)?.to ?? from;
-  const end = findSecretRangeAt(text, to)?.from ?? to;
+  let start = from;
+  let end = to;
+  for (const range of ranges) {
+    const [first, last] = [offset + range.from, offset + range.to];
+    if (first < from && from < last) start = last;
+    if (first < to && to < last) end = first;
+  }
   const isInsideSecret = start > end;
   if (isInsideSecret) return HIDDEN;
   const before = start > from ? HIDDEN : "";
@@ -66,24 +76,4 @@ export function shortenStart(text: string, length: number): string {
 export function shortenMiddle(text: string, lengthPerEnd: number): string {
   if (text.length <= 2 * lengthPerEnd) return text;
   return excerpt(text, 0, lengthPerEnd) + shortenStart(text, lengthPerEnd);
-}
-
-/** Returns the range covered by all secrets that span the index `cut`, if any do. */
-function findSecretRangeAt(
-  text: string,
-  cut: number,
-): { from: number; to: number } | undefined {
-  let from = cut;
-  let to = cut;
-  for (const secret of secrets) {
-    // Each side of this window is too short for the secret, so any match spans the cut.
-    const start = Math.max(0, cut - secret.length + 1);
-    const nearbyText = text.slice(start, cut + secret.length - 1);
-    const firstMatch = nearbyText.indexOf(secret);
-    if (firstMatch === -1) continue;
-    from = Math.min(from, start + firstMatch);
-    // A secret such as "abab" can overlap itself, so the last match may end later.
-    to = Math.max(to, start + nearbyText.lastIndexOf(secret) + secret.length);
-  }
-  return from < to ? { from, to } : undefined;
 }

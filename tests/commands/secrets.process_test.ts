@@ -1,5 +1,11 @@
 /** The values of `--env` in the runs that the commands store. */
-import { readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, join } from "node:path";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { LEAKS } from "../../lib/commands/leaks/flags.ts";
@@ -50,17 +56,15 @@ async function storeLeaks(flags: string[]) {
   return computer.folder;
 }
 
-/** Returns the permissions of each file that has the mark, by the file's name. */
-function markedFiles(folder: string): Record<string, number> {
+/** Returns the names of the files that have the mark. */
+function markedFiles(folder: string): string[] {
   const files = pathsIn(folder).map((path) => join(folder, path))
     .filter((path) => statSync(path).isFile());
   const marked = files.filter((path) => {
     const text = readFileSync(path, "utf8");
     return (text + recordingIn(text)).includes(MARK);
   });
-  return Object.fromEntries(
-    marked.map((path) => [basename(path), statSync(path).mode & 0o777]),
-  );
+  return [...new Set(marked.map((path) => basename(path)))].sort();
 }
 
 function assertNotServed(folder: string): void {
@@ -75,7 +79,7 @@ async function replayedVariables(folder: string) {
 }
 
 posixTest(
-  "a value of --env is only in a private env.json, which a replay uses and no response shows",
+  "a value of --env is only in env.json, which a replay uses and no response shows",
   () =>
     fc.assert(
       fc.property(VALUES, VALUES, VALUES, async (A, B, overridden) => {
@@ -89,7 +93,7 @@ posixTest(
         const failed = await storeTest(flags, WRONG);
         const others = [await storeTest(flags, ECHO), await storeLeaks(flags)];
         for (const folder of [failed, ...others]) {
-          assertEquals(markedFiles(folder), { "env.json": 0o600 });
+          assertEquals(markedFiles(folder), ["env.json"]);
           assertNotServed(folder);
         }
         assertEquals(await replayedVariables(failed), { A, B });
@@ -102,7 +106,7 @@ posixTest(
 );
 
 posixTest(
-  "the files in which a node has repeated a value stay exact, but are private and served without it",
+  "the files in which a node has repeated a value stay exact, but are served without it",
   async () => {
     const value = `${MARK} "é" ${MARK}`;
     const folder = await storeTest(
@@ -112,27 +116,33 @@ posixTest(
         return { echo: value };
       },
     );
-    assertEquals(markedFiles(folder), {
-      "env.json": 0o600,
-      "history.jsonl": 0o600,
-      "messages.jsonl": 0o600,
-      "results.json": 0o600,
-    });
+    assertEquals(markedFiles(folder), [
+      "env.json",
+      "history.jsonl",
+      "messages.jsonl",
+      "results.json",
+    ]);
     assertNotServed(folder);
   },
 );
 
 posixTest(
-  "a stored run with a secret is as open as any other run",
+  "only the owner can enter a run that has variables, whatever its files contain",
   async () => {
-    const modes = (folder: string) =>
-      ["", "results.json", "index.html"]
-        .map((name) => statSync(join(latestRun(folder), name)).mode);
-    const usual = modes(await storeTest([], ECHO));
-    // The value is also a word of the report's styles.
-    const flags = ["--env", "A=center"];
-    assertEquals(modes(await storeTest(flags, ECHO)), usual);
-    assertEquals(modes(await storeLeaks(flags)), usual);
+    const modeOf = (folder: string, name = "") =>
+      statSync(join(latestRun(folder), name)).mode & 0o777;
+    const flags = ["--env", "DEBUG=1"];
+    for (
+      const folder of [await storeTest(flags, ECHO), await storeLeaks(flags)]
+    ) {
+      assertEquals([modeOf(folder), modeOf(folder, "env.json")], [
+        0o700,
+        0o600,
+      ]);
+    }
+    const plain = await storeTest([], ECHO);
+    assertEquals(modeOf(plain), modeOf(plain, "node-logs"));
+    assert(!existsSync(join(latestRun(plain), "env.json")));
   },
 );
 

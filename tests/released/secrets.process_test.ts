@@ -1,4 +1,7 @@
-/** A run that `gyre test` of commit f8e3e4a1 has stored with the values of `--env`. Its node has printed one of them. */
+/**
+ * Runs that `gyre test` has stored with the values of `--env`, which their nodes have
+ * printed. The report of version 0.2.0 lacks its styles and scripts, to keep it small.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -11,29 +14,44 @@ import { test } from "../support/permissions.ts";
 import { everyResponse, served } from "../support/report/served.ts";
 
 const STORE = fileURLToPath(new URL("runs", import.meta.url));
-const RUN = "/echo/20270105T000000.000Z";
-
-test("gyre serve shows a released run without the values of --env", () => {
-  for (const [url, body] of everyResponse(STORE)) {
-    assertNotMatch(body, /sesame|LOUD\W+1/, url);
-  }
-  const stored = JSON.parse(
-    readFileSync(join(STORE, RUN, "results.json"), "utf8"),
-  );
-  const shown = JSON.parse(served(STORE, `${RUN}/results.json`).body);
-  assertEquals(shown.figures, stored.figures);
-});
-
-test("gyre replay gives a released run's program its variables", async () => {
-  const run = await openRun(join(STORE, RUN));
-  const program = { ...run.program!, bin: Deno.execPath() };
-  const { env } = await prepareProgram(
-    { ...run, program, isOwn: true },
-    parseWithoutHelp(REPLAY, []),
-  );
-  assertEquals(env, {
+/** The variables of the runs of commit f8e3e4a1 and of version 0.2.0. */
+const RUNS = {
+  "/echo/20270105T000000.000Z": {
     SAVED: "it's <sesame> é",
     LOUD: "1",
     TOKEN: "sesame123",
-  });
+  },
+  "/echo/20270110T000000.000Z": {
+    LINES: "ЖЗИЙ\nЛПФЦ",
+    QUOTES: `Ч'Ш"ЩЪ'ЫЬ`,
+    WORDS: "ЭЮЯ БГД ЭЯЮ ДГБ",
+    LOUD: "1",
+  },
+};
+
+test("gyre serve shows released runs without the values of --env", () => {
+  for (const [url, body] of everyResponse(STORE)) {
+    assertNotMatch(body, /sesame|LOUD\W+1|[А-Я]|\\u04/, url);
+  }
+  for (const run of Object.keys(RUNS)) {
+    const path = `${run}/results.json`;
+    const stored = JSON.parse(readFileSync(join(STORE, path), "utf8"));
+    const shown = JSON.parse(served(STORE, path).body);
+    assertEquals([shown.verdict, shown.figures], [
+      stored.verdict,
+      stored.figures,
+    ]);
+  }
+});
+
+test("gyre replay gives a released run's program its variables", async () => {
+  for (const [path, variables] of Object.entries(RUNS)) {
+    const run = await openRun(join(STORE, path));
+    const program = { ...run.program!, bin: Deno.execPath() };
+    const { env } = await prepareProgram(
+      { ...run, program, isOwn: true },
+      parseWithoutHelp(REPLAY, []),
+    );
+    assertEquals(env, variables);
+  }
 });

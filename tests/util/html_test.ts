@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { Html, mapText, markup } from "../../lib/util/html.ts";
+import { Html, mapTexts, markup } from "../../lib/util/html.ts";
 
 Deno.test("markup: it escapes text, keeps HTML, and skips false and undefined", () => {
   const list = [new Html("<br>"), 0, false as const, undefined, "<"];
@@ -9,19 +9,19 @@ Deno.test("markup: it escapes text, keeps HTML, and skips false and undefined", 
   );
 });
 
-Deno.test("mapText: it changes texts and labels, but no tags or scripts", () => {
+Deno.test("mapTexts: it changes texts and labels, but no tags or scripts", () => {
   const page = '<p id="ab" aria-label="cd">ef</p><script>g > h</script>ij';
   assertEquals(
-    mapText(page, (text) => `(${text})`),
+    mapTexts(page, (texts) => texts.map((text) => `(${text})`)),
     '<p id="ab" aria-label="(cd)">(ef)</p><script>g > h</script>(ij)',
   );
 });
 
-Deno.test("mapText: it decodes entities once, and keeps the spelling of unchanged text", () => {
+Deno.test("mapTexts: it decodes entities once, and keeps the spelling of unchanged text", () => {
   const page = "<p>&lt;&gt;&quot;&#x27;&amp;lt;</p>";
-  assertEquals(mapText(page, (text) => text), page);
+  assertEquals(mapTexts(page, (texts) => texts), page);
   assertEquals(
-    mapText(page, (text) => `${text}!`),
+    mapTexts(page, (texts) => texts.map((text) => `${text}!`)),
     "<p>&lt;>&quot;'&amp;lt;!</p>",
   );
 });

@@ -12,6 +12,7 @@ import type { Arguments, CommandLine, Flags } from "../../util/command_line.ts";
 import type { Build } from "../program/build.ts";
 import { EXIT_INTERRUPTED } from "../commands.ts";
 import type { Round } from "../shared/round/round.ts";
+import type { Variable } from "../test_options/flags.ts";
 
 /** The part of a command line that concerns one challenge and one program. */
 export interface Request<T extends Flags> {
@@ -150,6 +151,8 @@ export interface Output {
   label?: string;
   /** Whether the verdict is part of a watch's round. */
   isWatched: boolean;
+  /** The values of `--env` as the user has typed them. JSON hides them. */
+  env?: readonly Variable[] | undefined;
 }
 
 /** A task whose short search has ended, or runs beside it. */

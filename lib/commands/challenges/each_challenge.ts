@@ -19,6 +19,7 @@ import { printRefusal, printWorkloadError } from "./json_without_run.ts";
 import { withNodeAsBin } from "./node_flag.ts";
 import { runOne } from "./run_one.ts";
 import { readSelection, type Selection } from "./selection.ts";
+import { createCommandHider } from "./shared_output.ts";
 import { createWorkshop } from "./workshop.ts";
 
 /** Returns the exit code of the worst result. */
@@ -39,11 +40,14 @@ export function eachChallenge<T extends Flags, Options>(
       selection = readSelection(command, typed);
       return exitCodes[await runSelection(command, selection, typed)];
     } catch (error) {
+      const values = commonValues(given);
+      const saved = [...selection?.programs.values() ?? []];
+      const hider = createCommandHider(values, saved);
       if (error instanceof WorkloadError) {
-        printWorkloadError(error, line.name, commonValues(given));
+        printWorkloadError(error, line.name, values, hider);
         return exitCodes.unknown;
       }
-      if (commonValues(given).json) printRefusal(error, selection?.table?.ids);
+      if (values.json) printRefusal(error, hider, selection?.table?.ids);
       throw error;
     }
   });

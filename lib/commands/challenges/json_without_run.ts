@@ -6,8 +6,10 @@ import {
 import type { WorkloadError } from "../../tools/modules/workload_error.ts";
 import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
 import { resultText } from "../../tools/report/terminal/result_text.ts";
+import type { Hider } from "../../util/secrets.ts";
 import { UsageError } from "../../util/usage.ts";
 import type { CommonValues } from "./common_values.ts";
+import { formatJson } from "./shared_output.ts";
 
 /** The fields of that line. */
 interface JsonWithoutRun {
@@ -37,6 +39,7 @@ export function jsonOfPlainResult(result: CommandResult): JsonWithoutRun {
  */
 export function printRefusal(
   error: unknown,
+  hider: Hider | undefined,
   ids: readonly string[] = [],
 ): void {
   if (!(error instanceof UsageError)) return;
@@ -51,7 +54,7 @@ export function printRefusal(
   };
   const lines = ids.map((id) => ({ challenge: { id }, ...json }));
   for (const line of lines.length > 0 ? lines : [json]) {
-    console.log(JSON.stringify(line));
+    console.log(formatJson(line, hider));
   }
 }
 
@@ -60,6 +63,7 @@ export function printWorkloadError(
   { message, seed }: WorkloadError,
   command: string,
   { workload, json: isJson }: CommonValues,
+  hider: Hider | undefined,
 ): void {
   const text = [
     `No verdict, because of an error in the workload ${workload}:`,
@@ -73,5 +77,5 @@ export function printWorkloadError(
     reservations: [],
     text,
   };
-  if (isJson) console.log(JSON.stringify(json));
+  if (isJson) console.log(formatJson(json, hider));
 }

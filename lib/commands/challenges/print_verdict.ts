@@ -4,6 +4,7 @@
  * place of the stored run. Finding the source lines to quote takes a while.
  */
 import process from "node:process";
+import { shareResult } from "../../tools/report/secrets/shared_result.ts";
 import type { Style } from "../../tools/report/story/style.ts";
 import {
   type CommandResult,
@@ -15,11 +16,11 @@ import { StatusLine } from "../../tools/report/terminal/status_line.ts";
 import { paintFor } from "../../tools/report/terminal/verdict_colour.ts";
 import { interruptibly } from "../../tools/system/interrupt.ts";
 import type { Flags } from "../../util/command_line.ts";
-import { stringifyExact } from "../../util/exact_json.ts";
 import { linesAfterPass, nextStepLines } from "../suggestions/next_steps.ts";
 import { attempt } from "./attempt.ts";
 import type { ChallengeCommand, Output, Task, TaskResult } from "./command.ts";
 import { jsonOfPlainResult } from "./json_without_run.ts";
+import { createCommandHider, formatJson } from "./shared_output.ts";
 import { mayBeUnloadable } from "./substitute.ts";
 import { closingRows, openingRows, storyRows } from "./verdict_rows.ts";
 
@@ -70,6 +71,7 @@ export async function runWithVerdict<T extends Flags, Options>(
   onResult(result);
   const shown = hasOpening === undefined ? abridge(result) ?? result : result;
   hasOpening ??= printOpening(shown, output);
+  if (output.isJson) printJson(shown, task, output);
   printRest(command, shown, output, hasOpening);
   return result;
 }
@@ -83,8 +85,24 @@ function printOpening(result: CommandResult, output: Output): boolean {
   return lines.length > 0;
 }
 
+function printJson<Options>(
+  result: CommandResult,
+  { test }: Task<Options>,
+  { env = [] }: Output,
+): void {
+  const { bin, env: variables } = test?.named ?? {};
+  const hider = createCommandHider({ env, bin }, [{
+    env: variables,
+    program: bin,
+  }]);
+  const shared = shareResult(result, hider);
+  console.log(
+    formatJson(resultJson(shared) ?? jsonOfPlainResult(shared), hider),
+  );
+}
+
 /**
- * Prints the JSON, or else what follows the opening. In each format, the error of a
+ * Prints what follows the opening or the JSON. In each format, the error of a
  * command that could not run goes to stderr.
  */
 function printRest<T extends Flags, Options>(
@@ -99,9 +117,6 @@ function printRest<T extends Flags, Options>(
   const details = detailsLines(result);
   const nextSteps = nextStepLines(result, gyre, isVerbose);
   if (isJson) {
-    console.log(
-      stringifyExact(resultJson(result) ?? jsonOfPlainResult(result)),
-    );
     for (const text of [...details, ...nextSteps]) console.error(text);
   } else if (hasOpening) {
     // A watch searches by itself, and its own last line says what failed.

@@ -51,10 +51,10 @@ export function chooseOutput<T extends Flags, Options>(
   { round }: ChallengeCommand<T, Options>,
   parsed: Arguments<T>,
 ): Output {
-  const { json: isJson = false, verbose: isVerbose = false } = commonValues(
-    parsed,
-  );
-  return { isJson, isVerbose, isRow: false, isWatched: round !== undefined };
+  const { json: isJson = false, verbose: isVerbose = false, env } =
+    commonValues(parsed);
+  const isWatched = round !== undefined;
+  return { isJson, isVerbose, isRow: false, isWatched, env };
 }
 
 /**

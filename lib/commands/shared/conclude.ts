@@ -15,7 +15,7 @@ import {
 import type { FoundLines } from "../../tools/diagnosis/story/create_story.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import { REPEAT_FILE } from "../../tools/report/store/messages_file.ts";
-import { reopenRun } from "../../tools/report/secrets/private_files.ts";
+import { withoutCommandValues } from "../../tools/report/secrets/shared_result.ts";
 import {
   type Conclusion,
   resultsOf,
@@ -153,12 +153,11 @@ async function storeRun(
   const nextSteps = hasFailed ? suggestSteps(run, json, path) : undefined;
   await saveRun(path, run, toConclusion(run, json, nextSteps, path));
   const files = result.files && saveNodeFiles(path, result.files);
-  reopenRun(path, run.invocation.env);
   const directory = relative(".", isRow ? path : shown());
   return { path, directory, files, nextSteps };
 }
 
-/** Adds the commands that a run's report suggests to its results. */
+/** Returns the results to store, with the commands that the run's report suggests. */
 function toConclusion(
   { invocation }: ShownRun,
   results: ResultsJson,
@@ -169,7 +168,7 @@ function toConclusion(
     ...suggestForReport(nextSteps ?? { show: [] }, path, invocation),
     ...results.passed ? suggestAllAfterPass(invocation) : {},
   };
-  return { results, commands };
+  return { results: withoutCommandValues(results), commands };
 }
 
 /**

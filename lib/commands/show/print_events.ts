@@ -1,8 +1,12 @@
 /** Prints the events of a stored run, as a listing or as lines of JSON. */
+import { dirname } from "node:path";
 import type { Filter } from "../../tools/debugging/filter.ts";
 import { Listing } from "../../tools/debugging/listing.ts";
 import { eachEvent } from "../../tools/debugging/read_messages.ts";
 import type { OpenRun } from "../../tools/debugging/stored_run.ts";
+import { createHider } from "../../tools/report/secrets/hider.ts";
+import { hideInJsonLines } from "../../tools/report/secrets/json.ts";
+import { readStoredVariables } from "../../tools/report/secrets/stored_results.ts";
 import type { StoredEvent } from "../../tools/report/store/messages_file.ts";
 import { BatchedOutput } from "./output.ts";
 
@@ -14,6 +18,11 @@ export async function printEvents(
 ): Promise<BatchedOutput> {
   const output = new BatchedOutput();
   const listing = new Listing(filter, (line) => output.add(line), run);
+  const hider = json
+    ? createHider(...readStoredVariables(dirname(run.file)))
+    : undefined;
+  /** The lines that wait for the end of the run, because a secret may span several. */
+  const heldLines: string[] = [];
   let nowMs = -Infinity;
   function addEvent(event: StoredEvent, line: string): void {
     nowMs = event.t;
@@ -24,7 +33,9 @@ export async function printEvents(
     const matches = filter.consume(event);
     if (matches && filter.overlaps(event.t, endOf(event))) {
       // JSON permits tabs and carriage returns only between its tokens, so spaces can replace them.
-      output.add(withSender(line, event, run).replace(/[\t\r]/g, " "));
+      const text = withSender(line, event, run).replace(/[\t\r]/g, " ");
+      if (hider) heldLines.push(text);
+      else output.add(text);
     }
   }
   /** Prints the events so far, and returns whether to read on. */
@@ -36,6 +47,9 @@ export async function printEvents(
     await eachEvent(run, addEvent, flushBatch);
     listing.flush(Infinity);
   } finally {
+    if (hider) {
+      for (const line of hideInJsonLines(heldLines, hider)) output.add(line);
+    }
     await output.flush();
   }
   return output;

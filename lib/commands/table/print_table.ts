@@ -1,7 +1,5 @@
 /** Prints a table that has ended, and the commands that change its rows. */
 import process from "node:process";
-import { withoutValues } from "../../tools/report/secrets/env_file.ts";
-import { createHider } from "../../tools/report/secrets/hider.ts";
 import { storeSizeLines } from "../../tools/report/store/size.ts";
 import { saveTable } from "../../tools/report/store/tables.ts";
 import { paintFor } from "../../tools/report/terminal/verdict_colour.ts";
@@ -20,6 +18,7 @@ import { shellCommand } from "../suggestions/typed_command.ts";
 import { record, type Round, takeNewNotes } from "../shared/round/round.ts";
 import type { EndedRow, Row } from "./row.ts";
 import { choiceLines, unsavedLines } from "./saving_advice.ts";
+import { createTableHider, shareRow } from "./shared_rows.ts";
 import { type TableLayout, tableLines } from "./table.ts";
 
 /**
@@ -96,23 +95,17 @@ function suggestChoices(
  */
 function storeDetails(
   rows: readonly EndedRow[],
-  { env: typed = [] }: CommonValues,
+  values: CommonValues,
   { gyre, round }: { gyre?: string | undefined; round?: Round | undefined },
 ): string | undefined {
   // Without the command that starts Gyre, the user can't be told how to print the file.
   if (!gyre) return undefined;
-  const hide = createHider(
-    ...typed.map(([name, value]) => ({ env: { [name]: value } })),
-    ...rows.flatMap(({ stated, saved }) => stated ?? saved ?? []),
+  const hider = createTableHider(values, rows);
+  const sharedRows = rows.map((row) => shareRow(row, hider));
+  const text = tableLines(sharedRows, { gyre }).join("\n");
+  const path = saveTable(
+    hider?.hideAcross(text.split("\n")).join("\n") ?? text,
   );
-  // Hiding the variables in the labels before the layout keeps the columns straight.
-  const hiddenRows = rows.map((row) => ({
-    ...row,
-    stated: row.stated && withoutValues(row.stated),
-    saved: row.saved && withoutValues(row.saved),
-  }));
-  const text = tableLines(hiddenRows, { gyre }).join("\n");
-  const path = saveTable(hide?.(text) ?? text);
   if (!path) return undefined;
   record(round, { kind: "stored", name: "table", path });
   return shellCommand(gyre, ["show", path]);

@@ -167,7 +167,12 @@ class TableRun<T extends Flags, Options> {
   /** Returns the function that prints what can't wait for the end of the table. */
   #createPrinter(): () => void {
     const { round, gyre } = this.#command;
-    if (this.#output.isJson) return createJsonPrinter(this.#rows);
+    if (this.#output.isJson) {
+      return createJsonPrinter(
+        this.#rows,
+        commonValues(this.#selection.parsed),
+      );
+    }
     return round ? startPrintingFailures(this.#rows, round, gyre) : () => {};
   }
 

@@ -2,7 +2,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringifyExact } from "../../util/exact_json.ts";
-import { reopenRun } from "../report/secrets/private_files.ts";
 import { markFinished } from "../report/store/running.ts";
 import { isLineSample, type LineSample } from "./by_line/samples.ts";
 import { type EndedExperiment, leaksPage } from "./page.ts";
@@ -27,7 +26,6 @@ export async function saveLeaks(
   write(`node-logs/${options.nodeIds[0]}.log`, result.log);
   if (result.library) write(FIX_FILE, [result.library.details]);
   write("index.html", [await leaksPage(run)]);
-  reopenRun(directory, run.invocation.env);
 }
 
 /**

@@ -239,9 +239,10 @@ posixTest(
   () => {
     const choose = (line: string, changes: Partial<Command>) =>
       chooseOutput(commandWith(changes), parseWithoutHelp(TEST, words(line)));
-    assertEquals(choose("--json", {}), { ...OUTPUT, isJson: true });
-    assertEquals(choose("--verbose", { round: newRound() }), {
+    assertEquals(choose("--json", {}), { ...OUTPUT, isJson: true, env: [] });
+    assertEquals(choose("--verbose --env A=1", { round: newRound() }), {
       ...OUTPUT,
+      env: [["A", "1"]],
       isVerbose: true,
       isWatched: true,
     });

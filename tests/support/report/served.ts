@@ -1,6 +1,6 @@
 /** Asks the handler of `gyre serve`, without a socket. */
 import { Buffer } from "node:buffer";
-import { readdirSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -49,4 +49,17 @@ export function everyResponse(store: string): Map<string, string> {
     const { body } = served(store, url);
     return [url, body + recordingIn(body)];
   }));
+}
+
+/** Returns each response of the server, and each stored report and table, with the data of its player. */
+export function sharedFiles(store: string): Map<string, string> {
+  const paths = pathsIn(store).filter((path) => !/latest|current/.test(path));
+  const responses = ["/", ...paths]
+    .map((path) => [`served ${path}`, served(store, path).body] as const);
+  const stored = paths.filter((path) => /index\.html$|^\/tables\//.test(path))
+    .map((path) => [path, readFileSync(store + path, "utf8")] as const);
+  return new Map(
+    [...responses, ...stored]
+      .map(([name, text]) => [name, text + recordingIn(text)]),
+  );
 }

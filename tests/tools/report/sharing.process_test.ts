@@ -1,6 +1,5 @@
 /** Control characters and secrets reach neither a terminal nor a report. */
 import { assertEquals, assertThrows } from "@std/assert";
-import { createHider } from "../../../lib/tools/report/secrets/hider.ts";
 import {
   coloured,
   guardConsole,
@@ -28,19 +27,6 @@ Deno.test("the console keeps Gyre's colours, but not a node's", () => {
 Deno.test("harmless JSON has the same value", () => {
   const value = "\x1b[31m\r\n\\\x7f\x9b\u202e";
   assertEquals(JSON.parse(sanitizeForTerminal(JSON.stringify(value))), value);
-});
-
-test("a shortened value is hidden, but ordinary words stay", () => {
-  const env = {
-    KEY: "abcdefghijklmnopqrstuvwxyz",
-    N: "1",
-    KIND: "broadcast",
-  };
-  const hide = createHider({ env })!;
-  assertEquals(
-    hide("abcdefghijklmn… N=1, 1 broadcast"),
-    "[hidden]… N=[hidden], 1 broadcast",
-  );
 });
 
 test("a report's command doesn't run with a hidden value", () => {

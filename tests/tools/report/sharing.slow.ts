@@ -1,17 +1,25 @@
 /** The control characters and secrets of a real node reach neither a terminal nor a report. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import process from "node:process";
+import { createInterface } from "node:readline";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { inFolder } from "../../support/commands/folder.ts";
+import fc from "../../support/fast_check.ts";
+import { byForm } from "../../support/form.ts";
 import { latestRun } from "../../support/latest_run.ts";
 import { type Outcome, outcome } from "../../support/outcome.ts";
 import { test } from "../../support/permissions.ts";
 import {
-  everyResponse,
-  pathsIn,
-  recordingIn,
-} from "../../support/report/served.ts";
+  assertLacks,
+  LONG_VALUES,
+  SPELLINGS,
+} from "../../support/report/secret_values.ts";
+import { recordingIn, sharedFiles } from "../../support/report/served.ts";
+import { quoted } from "../../../lib/util/shell.ts";
 import { root } from "../../support/root.ts";
 
 const CONTROL = /(?![\t\n])\p{Cc}/u;
@@ -28,9 +36,10 @@ for await (const line of createInterface(process.stdin)) {
   console.log(JSON.stringify({ src: dest, dest: src, body: { ...body, in_reply_to: msg_id } }));
 }`;
 
-function gyre(cwd: string, line: string): Promise<Outcome> {
-  const main = fileURLToPath(new URL("main.ts", root));
-  return outcome([Deno.execPath(), "run", "-A", main, ...line.split(" ")], {
+const GYRE = ["run", "-A", fileURLToPath(new URL("main.ts", root))];
+
+function gyre(cwd: string, line: string, ...more: string[]): Promise<Outcome> {
+  return outcome([Deno.execPath(), ...GYRE, ...line.split(" "), ...more], {
     cwd,
     env: { GYRE_NATIVE: "off" },
   });
@@ -84,35 +93,72 @@ test("no report has the value of a script's variable, not even in its player", (
     }
   }));
 
-test("whichever command has stored a run, no response and no public file has a value of --env or of gyre.json", () =>
-  inFolder({
-    "echo.ts": refusing("process.env.SAVED + ' ' + process.env.TYPED"),
-    "gyre.json": JSON.stringify({
-      challenges: Object.fromEntries(
-        ["1", "2"].map((
-          id,
-        ) => [id, { bin: "echo.ts", env: { SAVED: "it's <sesame>" } }]),
-      ),
+/** Returns the first line of JSON that a watch prints, and ends the watch. */
+async function watchOnce(cwd: string, line: string, flag: string) {
+  const child = spawn(Deno.execPath(), [...GYRE, ...line.split(" "), flag], {
+    cwd,
+    env: { ...process.env, GYRE_NATIVE: "off" },
+    stdio: ["pipe", "pipe", "ignore"],
+  });
+  const [json] = await once(createInterface(child.stdout), "line");
+  child.kill("SIGINT");
+  await once(child, "close");
+  return json as string;
+}
+
+/** Runs each command on a node that prints its variables, and returns all that Gyre shares. */
+async function runEachCommand(folder: string, flag: string) {
+  const outputs = new Map<string, string>();
+  const short = "--time-limit 0.3 --rate 50";
+  const watch = `test 1 ${short} --watch --json`;
+  outputs.set(watch, await watchOnce(folder, watch, flag));
+  await gyre(folder, `test all ${short}`, flag); // stores a table
+  const sim = "sim 1 --seed 2 --only-ops 0 --must-succeed echo --json";
+  for (
+    const line of [
+      `test all ${short} --json`,
+      "leaks 1 --max-seconds 1 --json",
+      sim,
+    ]
+  ) {
+    const { stdout, stderr } = await gyre(folder, line, flag);
+    outputs.set(line, stdout);
+    // The terminal's command must work as it is.
+    if (line === sim) {
+      assertStringIncludes(stderr, quoted(flag).split("\n")[0]!);
+    }
+  }
+  outputs.set("show", (await gyre(folder, "show --json")).stdout);
+  for (const output of outputs.values()) {
+    for (const line of output.trimEnd().split("\n")) JSON.parse(line);
+  }
+  const replayed = await gyre(folder, "replay n0");
+  assertStringIncludes(replayed.stdout, "The replay has repeated the run");
+  return new Map([...outputs, ...sharedFiles(join(folder, "store"))]);
+}
+
+test("whichever command runs a node, no page, served file or JSON has a value of --env or of gyre.json", () =>
+  fc.assert(
+    fc.property(LONG_VALUES, LONG_VALUES, (typed, SAVED) => {
+      const spellings = Object.values(SPELLINGS)
+        .flatMap((spell) => [typed, SAVED].map(spell));
+      const entry = { bin: "echo.ts", env: { SAVED } };
+      return inFolder({
+        "echo.ts": refusing(JSON.stringify(spellings.join(" and "))),
+        "gyre.json": JSON.stringify({ challenges: { 1: entry, 2: entry } }),
+      }, async (folder) => {
+        const outputs = await runEachCommand(folder, `--env=TYPED=${typed}`);
+        for (const [name, output] of outputs) {
+          assertLacks(output, typed, name);
+          assertLacks(output, SAVED, name);
+        }
+        assert([...outputs.keys()].some((name) => name.startsWith("/tables/")));
+        // Each run of a table has its own row.
+        assertEquals(
+          outputs.get("served /")?.match(/TYPED=\[hidden]/g)?.length,
+          7,
+        );
+      });
     }),
-  }, async (folder) => {
-    const lines = [
-      "test 1 --time-limit 0.3 --rate 50 --json",
-      "test all --time-limit 0.3 --rate 50",
-      "sim 1 --seed 2 --only-ops 0 --must-succeed echo",
-      "leaks 1 --max-seconds 1",
-    ];
-    for (const line of lines) {
-      await gyre(folder, `${line} --env=TYPED=sesame'2`);
-    }
-    const store = join(folder, "store");
-    const pages = everyResponse(store);
-    for (const [path, page] of pages) doesNotMatch(page, /sesame/, path);
-    for (const path of pathsIn(store)) {
-      const { isFile, mode } = Deno.statSync(store + path);
-      const isPrivate = mode === null || (mode & 0o077) === 0;
-      if (!isFile || isPrivate) continue;
-      doesNotMatch(Deno.readTextFileSync(store + path), /sesame/, path);
-    }
-    const commands = pages.get("/")?.match(/TYPED=\[hidden]/g);
-    assertEquals(commands?.length, lines.length + 1); // the table has two runs
-  }));
+    { numRuns: byForm(1, 10), endOnFailure: true },
+  ));

@@ -7,7 +7,7 @@
 import { basename, resolve } from "node:path";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import { EMBEDDED } from "../../../util/embedded.ts";
-import { type Content, Html, mapText, markup } from "../../../util/html.ts";
+import { type Content, Html, mapTexts, markup } from "../../../util/html.ts";
 import type { ChosenChallenge } from "../../diagnosis/analysis/summary.ts";
 import { plainText } from "../../../util/plain_text.ts";
 import type { Note } from "../../diagnosis/words/note.ts";
@@ -102,10 +102,10 @@ export function reportHtml(report: Report): string {
 ${sections}<script>${script}</script>`;
   const title = plainText(word ? `${word}: ${headline}` : headline);
   const css = EMBEDDED["pages/report.css"] + style;
-  const hide = createHider(invocation);
-  return hide
-    ? page(hide(title), mapText(body.text, hide), css)
-    : page(title, body.text, css);
+  const hider = createHider(invocation);
+  if (!hider) return page(title, body.text, css);
+  const hidden = mapTexts(body.text, (texts) => hider.hideAcross(texts));
+  return page(hider.hide(title), hidden, css);
 }
 
 function firstScreenHtml(report: Report): Html {
@@ -138,7 +138,6 @@ function noteHtml({ label, text, aside, rows = [] }: PageNote): Html {
 
 function commandHtml([label, command]: [string, string | undefined]): Content {
   if (!command) return "";
-  // The invocation lacks a value that a later `--env` has overridden.
   return markup`<div class="command"><span>${label}</span><code tabindex="0">${
     hideVariables(command)
   }</code><button class="button small" aria-label="Copy: ${label}" hidden>Copy</button></div>`;

@@ -5,6 +5,7 @@
 import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
 import { errorMessage } from "../../../util/describe_error.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";
+import type { Hider } from "../../../util/secrets.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import { listParticipants } from "../../diagnosis/selection.ts";
 import type { LogLine } from "../../diagnosis/words/log_lines.ts";
@@ -12,8 +13,12 @@ import { readAsset } from "../../process/assets.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 import { findBlamed } from "./blamed.ts";
-import { compressRecording, record, type TimeRange } from "./recording.ts";
-import type { Hide } from "../secrets/hider.ts";
+import {
+  compressRecording,
+  hideInRecording,
+  record,
+  type TimeRange,
+} from "./recording.ts";
 
 /** Returns the player as HTML. It opens at the first marked message or operation. */
 export function playerPart(
@@ -21,7 +26,7 @@ export function playerPart(
   nodeIds: readonly string[],
   diagnosis: Diagnosis,
   logs: readonly LogLine[],
-  hide: Hide | undefined,
+  hider: Hider | undefined,
 ): string {
   if (result.messages.length === 0) return "<p>No messages were sent.</p>";
   const page = loadPlayerOrWarn();
@@ -30,7 +35,10 @@ export function playerPart(
   }
   const { startMs, lanes } = focusOf(result, diagnosis);
   const blamed = findBlamed(result, diagnosis);
-  const recording = record(result, logs, startMs, hide, blamed);
+  const recording = hideInRecording(
+    record(result, logs, startMs, blamed),
+    hider,
+  );
   // The browser turns this into a trace, so that the test needn't wait for that.
   const data = compressRecording({
     nodes: nodeIds,

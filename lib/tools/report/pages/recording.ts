@@ -1,11 +1,12 @@
 /** Chooses the messages and log lines that a report's player shows. */
 import { gzipSync } from "node:zlib";
 import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/causes/phrases.ts";
+import type { Hider } from "../../../util/secrets.ts";
 import { excerpt } from "../../../util/shorten.ts";
 import { type LogLine, logText } from "../../diagnosis/words/log_lines.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { type Hide, hideInJson } from "../secrets/hider.ts";
+import { findChangedLogs, hideInJson } from "../secrets/json.ts";
 import type { BlameLabels } from "./blamed.ts";
 
 /** These limits keep a report small enough for a browser. */
@@ -63,7 +64,6 @@ export function record(
   { messages, messageCount }: Pick<TestResult, "messages" | "messageCount">,
   logs: readonly LogLine[],
   startMs: number,
-  hide: Hide | undefined,
   blamed: BlameLabels = new Map(),
 ): Recording {
   const kept = selectMessages(messages, startMs * 1000);
@@ -74,8 +74,8 @@ export function record(
   const shown = new Set([...kept, ...takeFitting([...blamed.keys()])]);
   return {
     messages: messages.filter((message) => shown.has(message))
-      .map((message) => recordMessage(message, blamed.get(message), hide)),
-    logs: keptLogs.slice(0, MAX_LOG_LINES).map((log) => recordLog(log, hide)),
+      .map((message) => recordMessage(message, blamed.get(message))),
+    logs: keptLogs.slice(0, MAX_LOG_LINES).map(recordLog),
     range,
   };
 }
@@ -125,21 +125,38 @@ function isDuring({ fromUs, untilUs }: TimeRange, ms: number): boolean {
 
 function recordMessage(
   message: SentMessage,
-  label: string | undefined,
-  hide: Hide | undefined,
+  blame: string | undefined,
 ): RecordedMessage {
-  const { sentUs, arrivedUs, againUs, lost, src, dest } = message;
-  const line = hide ? hideInJson(message.line, hide) : message.line;
-  const blame = hide && label !== undefined ? hide(label) : label;
+  const { sentUs, arrivedUs, againUs, lost, src, dest, line } = message;
   return { sentUs, arrivedUs, againUs, lost, src, dest, line, blame };
 }
 
-function recordLog(
-  { atMs, node, text }: LogLine,
-  hide: Hide | undefined,
-): RecordedLog {
-  const shown = excerpt(logText(text), 0, MAX_QUOTED_LINE_LENGTH);
-  return { atMs, node, text: hide ? hide(shown) : shown };
+function recordLog({ atMs, node, text }: LogLine): RecordedLog {
+  return {
+    atMs,
+    node,
+    text: excerpt(logText(text), 0, MAX_QUOTED_LINE_LENGTH),
+  };
+}
+
+/** Hides the secrets in all that the nodes have contributed to a recording. */
+export function hideInRecording<Data extends Omit<Recording, "range">>(
+  recording: Data,
+  hider: Hider | undefined,
+): Data {
+  if (!hider) return recording;
+  const { messages, logs } = recording;
+  const changed = findChangedLogs(logs, hider);
+  return {
+    ...recording,
+    messages: messages.map((message) => ({
+      ...message,
+      dest: hider.hide(message.dest),
+      line: hideInJson(message.line, hider),
+      blame: message.blame && hider.hide(message.blame),
+    })),
+    logs: logs.map((log) => ({ ...log, text: changed.get(log) ?? log.text })),
+  };
 }
 
 /** Returns the player's data as compressed JSON in Base64. */

@@ -17,6 +17,7 @@ import { drawCharts } from "./charts.ts";
 import { folded, type Report, reportHtml } from "./first_screen.ts";
 import { playerPart } from "./player.ts";
 import { createHider } from "../secrets/hider.ts";
+import { hideInTimeline } from "../secrets/shared_result.ts";
 import { storyScreen } from "./story_screen.ts";
 import { trafficParts } from "./traffic_part.ts";
 
@@ -44,7 +45,7 @@ export async function reportPage(
   const { result, options, logs, invocation, commands, repeat } = context;
   const { diagnosis } = run;
   const screen = await storyScreen(run, invocation);
-  const hide = createHider(invocation);
+  const hider = createHider(invocation);
   const conflict = conflictPart(repeat ?? result, diagnosis.story);
   const playerTitle = repeat ? "All messages of the first run" : "All messages";
   const player = playerPart(
@@ -52,12 +53,11 @@ export async function reportPage(
     options.nodeIds,
     context.firstDiagnosis ?? diagnosis,
     logs.lines,
-    hide,
+    hider,
   );
-  const verdict = verdictText(run, {
+  const verdict = verdictText(hideInTimeline(run, hider), {
     isVerbose: true,
     isShared: true,
-    isUnwrapped: hide !== undefined,
     paint: PLAIN,
   });
   return reportHtml({

@@ -10,7 +10,7 @@ import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
 import { briefVerdict } from "../../diagnosis/words/headline.ts";
 import type { Variables } from "../../languages/runtime.ts";
 import { hideVariables, readVariables } from "../secrets/command_variables.ts";
-import { createHider, type Hide } from "../secrets/hider.ts";
+import { createHider } from "../secrets/hider.ts";
 import {
   LEAK_WORDS,
   leakEnding,
@@ -110,7 +110,11 @@ function runRow(run: ListedRun, project: string): Html {
   const verdict = results ? describeVerdict(results) : describeLack(run);
   const stored = results?.command ?? "";
   // Runs of earlier versions have the values in their command.
-  const hide = hiderOf([env, ...readVariables(stored)], facts?.program);
+  const sets = [env, ...readVariables(stored)];
+  const hider = createHider(
+    ...sets.map((env) => ({ env, program: facts?.program })),
+  );
+  const hide = (text: string) => hider?.hide(text) ?? text;
   const command = hide(hideVariables(stored));
   const headline = hide(results?.text?.[0] ?? "");
   const program = hide(nameProgram(facts?.program ?? "", project));
@@ -132,14 +136,6 @@ function breakAtSlashes(path: string): Content {
   return path.split(AFTER_SLASH).map((name, i) =>
     i === 0 ? name : markup`<wbr>${name}`
   );
-}
-
-function hiderOf(
-  sets: readonly Variables[],
-  program: string | undefined,
-): Hide {
-  return createHider(...sets.map((env) => ({ env, program }))) ??
-    ((text) => text);
 }
 
 /** Says why a run has no verdict. */

@@ -80,10 +80,10 @@ function findContent(
   const target = resolveInStore(store, path);
   if (target === undefined || isWithheld(target)) return undefined;
   const stat = statSync(target);
-  const hide = findHider(realpathSync.native(store), target);
+  const hider = findHider(realpathSync.native(store), target);
   if (stat.isFile()) {
     const type = CONTENT_TYPES[extname(target)] ?? TEXT;
-    const bytes = readHidden(target, hide);
+    const bytes = readHidden(target, hider);
     return { type, body: type === HTML ? withListLink(bytes, host) : bytes };
   }
   if (!stat.isDirectory()) return undefined; // such as a pipe, which could block
@@ -92,7 +92,7 @@ function findContent(
     return findContent(store, `${path}/index.html`, { host, wantsFiles });
   }
   // A node may name a file after a variable.
-  const names = listEntries(target).map((name) => hide?.(name) ?? name);
+  const names = listEntries(target).map((name) => hider?.hide(name) ?? name);
   return { type: HTML, body: filesPage(decodeURIComponent(path), names) };
 }
 

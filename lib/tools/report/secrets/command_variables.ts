@@ -7,6 +7,8 @@ import { findSecrets } from "./hider.ts";
 
 /** Captures the flag, if it is part of the word, and a variable's name and value. */
 const ASSIGNMENT = /^(--env=)?(\w+)=(.*)$/s;
+/** Matches the words of a command from its first `--env` on. */
+const FROM_FIRST_VARIABLE = /(?<= )['"]?--env[ =].*/s;
 
 interface Assignment {
   /** The position of the word in the command. */
@@ -22,19 +24,38 @@ interface Assignment {
  * scripts. A name may occur more than once.
  */
 export function readVariables(command: string): Variables[] {
-  return findAssignments(command).map(({ env }) => env);
+  return findAssignments(splitWords(command)).map(({ env }) => env);
 }
 
 /** Hides the secret values of `--env` in a command, and changes no other word. */
 export function hideVariables(command: string): string {
-  const hiddenWords = findAssignments(command)
-    .filter(({ env }) => findSecrets({ env }).length > 0)
-    .map(({ index, prefix }) => [index, quoted(prefix + HIDDEN)] as const);
-  return replaceWords(command, new Map(hiddenWords));
+  const hidden = [...findHiddenWords(splitWords(command))]
+    .map(([index, word]) => [index, quoted(word)] as const);
+  return replaceWords(command, new Map(hidden));
 }
 
-function findAssignments(command: string): Assignment[] {
-  const words = splitWords(command);
+/** Like {@linkcode hideVariables}, but takes a sentence that ends with a command. */
+export function hideInSentence(sentence: string): string {
+  // An apostrophe in the words before the command would look like a quote.
+  return sentence.replace(FROM_FIRST_VARIABLE, hideVariables);
+}
+
+/** Like {@linkcode hideVariables}, but takes the arguments of a command. */
+export function hideArguments(args: readonly string[]): string[] {
+  const hidden = findHiddenWords(args);
+  return args.map((word, index) => hidden.get(index) ?? word);
+}
+
+/** Returns the replacement of each word that has a secret, by its position. */
+function findHiddenWords(words: readonly string[]): Map<number, string> {
+  return new Map(
+    findAssignments(words)
+      .filter(({ env }) => findSecrets({ env }).length > 0)
+      .map(({ index, prefix }) => [index, prefix + HIDDEN]),
+  );
+}
+
+function findAssignments(words: readonly string[]): Assignment[] {
   // The words after "--" belong to the node.
   const own = words.includes("--")
     ? words.slice(0, words.indexOf("--"))

@@ -1,5 +1,11 @@
 /** Writes and reads `env.json`, the only file in which Gyre stores the values of `--env`. */
-import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  closeSync,
+  openSync,
+  readFileSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { isObject } from "../../../util/is_object.ts";
 import { orElse } from "../../../util/or_else.ts";
@@ -8,12 +14,19 @@ import type { NodeCommand, Variables } from "../../languages/runtime.ts";
 
 /** The name of the file in a run's directory. */
 export const ENV_FILE = "env.json";
-/** The mode of a file that only its owner can read and write. */
-export const PRIVATE_FILE = 0o600;
+/** The modes with which only the owner has access. */
+const PRIVATE_FILE = 0o600;
+const PRIVATE_DIRECTORY = 0o700;
 
-/** Writes the file into a new run's directory, unless there are no variables. */
-export function writeEnvFile(directory: string, env: Variables): void {
+/**
+ * Writes the file into a new run's directory, and closes that to other users, unless
+ * there are no variables. A node may repeat a value in any file, and the files must
+ * stay exact for a replay.
+ */
+export function storeVariables(directory: string, env: Variables): void {
   if (Object.keys(env).length === 0) return;
+  // Some file systems have no modes, and must still be able to store a run.
+  orElse(() => chmodSync(directory, PRIVATE_DIRECTORY), undefined);
   const text = `${JSON.stringify(env, undefined, 2)}\n`;
   // Deno's `writeFileSync` would create the file first, and set its mode later.
   const file = openSync(join(directory, ENV_FILE), "wx", PRIVATE_FILE);

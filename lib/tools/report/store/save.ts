@@ -21,7 +21,11 @@ import type { TestResult } from "../../runner/result.ts";
 import type { Invocation } from "../invocation.ts";
 import type { Report } from "../pages/first_screen.ts";
 import { reportPage } from "../pages/report_page.ts";
-import { restrictFiles } from "../secrets/private_files.ts";
+import { createHider } from "../secrets/hider.ts";
+import {
+  hideInTimeline,
+  withoutCommandValues,
+} from "../secrets/shared_result.ts";
 import { verdictText } from "../story/story.ts";
 import { BRIEF } from "../story/style.ts";
 import { readLogEnds } from "./log_ends.ts";
@@ -49,10 +53,15 @@ export interface Conclusion {
 
 /** Returns the contents of `results.json`. Its verdict is as long as the user has asked for. */
 export function resultsOf(
-  { invocation: { program, isVerbose = false }, search }: StorableRun,
+  { invocation, search }: StorableRun,
   diagnosed: Diagnosed,
 ): Conclusion["results"] {
-  const text = verdictText(diagnosed, { ...BRIEF, isVerbose });
+  const { program, isVerbose = false } = invocation;
+  const shared = hideInTimeline(
+    withoutCommandValues(diagnosed),
+    createHider(invocation),
+  );
+  const text = verdictText(shared, { ...BRIEF, isVerbose });
   return { kind: search ? "sim" : "test", program, ...diagnosed, text };
 }
 
@@ -114,7 +123,6 @@ export async function saveLines(
     writeResults(draft, results, run.result.history);
     writeMessagesWithStacks(draft, run, results, repeatLines);
     writeFileSync(join(draft, "index.html"), page);
-    restrictFiles(draft, run.invocation.env);
     for (const name of readdirSync(draft)) {
       renameSync(join(draft, name), join(directory, name));
     }

@@ -14,8 +14,7 @@ import { errorCode, errorMessage } from "../../../util/describe_error.ts";
 import { orElse } from "../../../util/or_else.ts";
 import type { Variables } from "../../languages/runtime.ts";
 import { isInside } from "../../languages/shared/folders.ts";
-import { writeEnvFile } from "../secrets/env_file.ts";
-import { closeRun } from "../secrets/private_files.ts";
+import { storeVariables } from "../secrets/env_file.ts";
 import { leadsTo, removeLink, setLink } from "./links.ts";
 import { markRunning } from "./running.ts";
 
@@ -59,8 +58,8 @@ export interface Store {
  *
  * @param parent The directory that contains `store`; by default the working
  * directory.
- * @param env The variables of `--env`. If they include a secret, other users
- * can't enter the directory until `reopenRun` is called.
+ * @param env The variables of `--env`. If there are any, other users can't
+ * enter the directory.
  * @throws {StoreError} The directory can't be created.
  */
 export function createStore(
@@ -73,8 +72,7 @@ export function createStore(
   try {
     createStoreFolder(store);
     time = createRunFolder(join(store, workload));
-    closeRun(join(store, workload, time), env);
-    writeEnvFile(join(store, workload, time), env);
+    storeVariables(join(store, workload, time), env);
     markRunning(join(store, workload, time));
   } catch (error) {
     const problem = isDiskFull(error)

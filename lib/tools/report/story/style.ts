@@ -16,8 +16,6 @@ export interface Style {
   columns?: number | undefined;
   /** Whether the text is for a report, which quotes only the project's own files. */
   isShared?: boolean;
-  /** Whether rows may be of any length. A report can't hide a secret that a line break splits. */
-  isUnwrapped?: boolean;
   /** The row of a table that already has the node's error. */
   sameErrorAs?: string | undefined;
 }
@@ -27,9 +25,8 @@ export const BRIEF: Style = { isVerbose: false, paint: PLAIN };
 
 /** Returns the width of the timeline and of the source. */
 export function widthOf(
-  { columns = WIDTH.usual, isUnwrapped }: Style,
+  { columns = WIDTH.usual }: Style,
 ): number {
-  if (isUnwrapped) return Infinity;
   return Math.max(WIDTH.least, Math.min(columns, WIDTH.most));
 }
 

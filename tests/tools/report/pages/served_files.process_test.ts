@@ -2,8 +2,9 @@
 import { Buffer } from "node:buffer";
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { compressRecording } from "../../../../lib/tools/report/pages/recording.ts";
+import { quoted } from "../../../../lib/util/shell.ts";
 import { folderWith, posixTest } from "../../../support/languages/fakes.ts";
 import { recordingIn, served } from "../../../support/report/served.ts";
 
@@ -40,7 +41,7 @@ posixTest(
   "served JSON stays valid, and keeps the numbers that only contain a secret's digits",
   () => {
     const line = (key: string, ms: string) =>
-      `{"key":"${key}","ms":${ms},"t":68.10000000000002}\n`;
+      `{"result":{"key":"${key}","ms":${ms},"t":68.10000000000002}}\n`;
     const store = folderWith({
       ...ENV,
       "run/history.jsonl": line("s\\u0065same", "100000").repeat(2) +
@@ -59,10 +60,20 @@ posixTest(
     const store = folderWith({
       ...ENV,
       "run/node-files/sesame": "open sesame",
+      "run/node-files/a.json": '{"sesame":100000,"kind":"sesame"}',
+      "run/node-files/a.html": '<a href="sesame">',
     });
     const bytes = Buffer.from([0xff, 0, 0xc3]);
     writeFileSync(join(store, "run/node-files/data"), bytes);
     assertEquals(served(store, "/run/node-files/sesame").body, "open [hidden]");
+    assertEquals(
+      served(store, "/run/node-files/a.json").body,
+      '{"[hidden]":"[hidden]","kind":"[hidden]"}',
+    );
+    assertStringIncludes(
+      served(store, "/run/node-files/a.html").body,
+      '<a href="[hidden]">',
+    );
     assertEquals(served(store, "/run/node-files/data").bytes, bytes);
     assert(!served(store, "/run/node-files").body.includes("sesame"));
   },
@@ -72,7 +83,11 @@ posixTest(
   "a served report loses the secrets in its text and its player, but keeps its styles and faults",
   () => {
     const recording = (text: string) => ({
-      messages: [{ sentUs: 100000, line: JSON.stringify({ text }) }],
+      messages: [{
+        sentUs: 100000,
+        dest: "n1",
+        line: JSON.stringify({ text }),
+      }],
       logs: [{ text }],
       faults: [{ kind: "partition" }],
     });
@@ -94,19 +109,37 @@ posixTest(
   () => {
     const header = (value: string) =>
       `{"e":"run","program":{"env":{"N":"${value}"}}}\n{"N":"1"}\n`;
-    const results = (value: string) =>
-      `{\n  "command": "gyre test --env KEY=${value}",\n  "te`;
+    const results = (word: string) =>
+      `{\n  "command": ${JSON.stringify(`gyre test --env ${word}`)},\n  "te`;
     const store = folderWith({
-      "damaged/results.json": results("sesame"),
+      "damaged/results.json": results('KEY=a"$"b'),
       "missing/messages.jsonl": header("1"),
     });
     assertEquals(
       served(store, "/damaged/results.json").body,
-      results("[hidden]"),
+      results(quoted("KEY=[hidden]")),
     );
     assertEquals(
       served(store, "/missing/messages.jsonl").body,
       header("[hidden]"),
+    );
+  },
+);
+
+posixTest(
+  "an older run's value is hidden if a timeline has wrapped it around a source line's name",
+  () => {
+    const results = (start: string, end: string) => {
+      const rows = [`  n0 → n1  key ${start}  node.py:14`, `           ${end}`];
+      return `{\n  "text": ${JSON.stringify(rows)}\n}\n`;
+    };
+    const store = folderWith({
+      ...ENV,
+      "run/results.json": results("ses", "ame"),
+    });
+    assertEquals(
+      served(store, "/run/results.json").body,
+      results("[hidden]", "[hidden]"),
     );
   },
 );

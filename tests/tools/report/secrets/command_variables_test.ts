@@ -1,5 +1,6 @@
 import { assertEquals } from "@std/assert";
 import {
+  hideInSentence,
   hideVariables,
   readVariables,
 } from "../../../../lib/tools/report/secrets/command_variables.ts";
@@ -19,4 +20,17 @@ Deno.test("hiding a command's variables changes no other word, and no public val
       `gyre test 1 --env N=${value} --env=M=${value} --env W=echo --bin N=1 -- --env N=1`,
     );
   assertEquals(hideVariables(withValue("1")), withValue("[hidden]"));
+});
+
+Deno.test("a sentence loses the values of the command at its end", () => {
+  const sentence = (flags: string) =>
+    `Maelstrom's challenges have only partitions: ${
+      commandOf(`gyre sim ${flags} --seed 1`)
+    }`;
+  for (const flag of ["--env ", "--env="]) {
+    assertEquals(
+      hideInSentence(sentence(`${flag}A=it's ${flag}A=2`)),
+      sentence(`${flag}A=[hidden] ${flag}A=[hidden]`),
+    );
+  }
 });

@@ -183,7 +183,6 @@ Deno.test("style: the width has limits", () => {
     widthOf({ ...BRIEF, columns })
   );
   assertEquals(widths, [60, 80, 160, 100]);
-  assertEquals(widthOf({ ...BRIEF, isUnwrapped: true }), Infinity);
 });
 
 Deno.test("timeline: a sender without debug information is named by its function, however long", () => {
