@@ -4,10 +4,15 @@
  * would cost Deno 20 ms, a quarter of its startup time.
  */
 import type * as Net from "node:net";
+import { ATOMIC_WRITE_BYTES, WaitingStreams } from "./deno_pipes.ts";
 import type { EventLoop } from "./event_loop.ts";
 import type { Input } from "./inbox.ts";
 import type { Output } from "./outbox.ts";
-import { type MemoryUsage, plainEventLoop, retryWhileFull } from "./runtime.ts";
+import {
+  type MemoryUsage,
+  plainEventLoop,
+  retryUntilReady,
+} from "./runtime.ts";
 import { socketInput, socketOutput } from "./sockets.ts";
 
 // Outside Deno, `args`, `stdin` and `stdout` are undefined and never used.
@@ -19,9 +24,9 @@ export const stdin: Input = globalThis.Deno?.stdin;
 /** The default output. */
 export const stdout: Output = globalThis.Deno?.stdout;
 /** The default log output. */
-export const stderr: Output = retryWhileFull((bytes) =>
-  Deno.stderr.write(bytes)
-);
+export const stderr: Output = {
+  write: (bytes) => retryUntilReady(() => Deno.stderr.write(bytes)),
+};
 
 /**
  * The number of small reads after which stdin and stdout switch to sockets.
@@ -42,8 +47,8 @@ const SMALL_READ_BYTES = 4096;
 let loadedNextTick: ((fn: () => void) => void) | undefined;
 
 /**
- * Wraps `Deno.stdin` and `Deno.stdout`, so that they switch to sockets after
- * many small reads. Other streams are returned unchanged. The switch requires
+ * Wraps `Deno.stdin` and `Deno.stdout`, so that they wait for non-blocking pipes,
+ * and switch to sockets after many small reads. Other streams are returned unchanged. The switch requires
  * pipes, and Deno 2.9 or later.
  *
  * Loading `node:net` blocks the event loop once, for 15 to 50 ms. The switch
@@ -61,6 +66,7 @@ export function speedUpStreams(
 
 /** Stdin and stdout, which switch to sockets after enough small reads. */
 class SwitchingStreams implements Input, Output {
+  readonly #denoStreams = new WaitingStreams();
   /** The `node:net` module, once loaded. */
   #netModule: typeof Net | undefined;
   #hasOpenFailed = false;
@@ -77,7 +83,7 @@ class SwitchingStreams implements Input, Output {
     // Switch only between reads: a pending read of `Deno.stdin` would consume
     // input that is meant for the socket.
     this.#socketInput ??= this.#tryToOpen(openStdinSocket);
-    const reading = (this.#socketInput ?? Deno.stdin).read(buffer);
+    const reading = (this.#socketInput ?? this.#denoStreams).read(buffer);
     if (this.#smallReadCount < SMALL_READS_BEFORE_SWITCH) {
       // The caller handles a failed read.
       reading.then((byteCount) => this.#countRead(byteCount), () => {});
@@ -90,7 +96,7 @@ class SwitchingStreams implements Input, Output {
     if (this.#socketInput) {
       this.#socketOutput ??= this.#tryToOpen(openStdoutSocket);
     }
-    return (this.#socketOutput ?? Deno.stdout).write(bytes);
+    return (this.#socketOutput ?? this.#denoStreams).write(bytes);
   }
 
   /** Counts small reads, and starts loading the modules at the threshold. */
@@ -104,6 +110,8 @@ class SwitchingStreams implements Input, Output {
     const [net, process] = await Promise.all([
       import("node:net"),
       import("node:process"),
+      // It happens only once, and later it would make the sockets block.
+      this.#denoStreams.makeBlocking(),
     ]);
     this.#netModule = net;
     loadedNextTick = process.nextTick;
@@ -124,12 +132,6 @@ function openStdinSocket({ Socket }: typeof Net): Input {
   return socketInput((options) => new Socket(options));
 }
 
-/**
- * Writes to a pipe are atomic up to this size. With more bytes, `Deno.stdout`
- * may do a partial write without reporting it.
- */
-const ATOMIC_WRITE_BYTES = 512;
-
 /** Writes to stdout without blocking. */
 function openStdoutSocket({ Socket }: typeof Net): Output {
   // Opening the socket also makes `Deno.stdout.writeSync` non-blocking.
@@ -139,6 +141,7 @@ function openStdoutSocket({ Socket }: typeof Net): Output {
   const { write } = socketOutput(socket);
   return {
     async write(bytes) {
+      // `Deno.stdout` may do a partial write without reporting it.
       if (isPipe && bytes.length <= ATOMIC_WRITE_BYTES) {
         try { // fast path: half the CPU time of a socket write
           return Deno.stdout.writeSync(bytes);

@@ -6,7 +6,11 @@ import * as tty from "node:tty";
 import type { EventLoop } from "./event_loop.ts";
 import type { Input } from "./inbox.ts";
 import type { Output } from "./outbox.ts";
-import { type MemoryUsage, plainEventLoop, retryWhileFull } from "./runtime.ts";
+import {
+  type MemoryUsage,
+  plainEventLoop,
+  retryUntilReady,
+} from "./runtime.ts";
 import { socketInput, type SocketOptions, socketOutput } from "./sockets.ts";
 
 const STDIN_FD = 0;
@@ -80,30 +84,28 @@ function openInputSocket(
 
 /** Reads a file descriptor on a background thread. */
 function fileInput(fd: number): Input {
-  return {
-    read(buffer) {
-      const { promise, resolve, reject } = Promise.withResolvers<
-        number | null
-      >();
+  function read(buffer: Uint8Array): Promise<number | null> {
+    return new Promise((resolve, reject) =>
       fs.read(fd, buffer, 0, buffer.length, null, (error, count) => {
         if (error) reject(error);
         else resolve(count === 0 ? null : count); // `null` ends the input
-      });
-      return promise;
-    },
-  };
+      })
+    );
+  }
+  return { read: (buffer) => retryUntilReady(() => read(buffer)) };
 }
 
 /** Writes to a file descriptor on a background thread. */
 function fileOutput(fd: number): Output {
-  return retryWhileFull((bytes) => {
-    const { promise, resolve, reject } = Promise.withResolvers<number>();
-    fs.write(fd, bytes, (error, count) => {
-      if (error) reject(error);
-      else resolve(count);
-    });
-    return promise;
-  });
+  function write(bytes: Uint8Array): Promise<number> {
+    return new Promise((resolve, reject) =>
+      fs.write(fd, bytes, (error, count) => {
+        if (error) reject(error);
+        else resolve(count);
+      })
+    );
+  }
+  return { write: (bytes) => retryUntilReady(() => write(bytes)) };
 }
 
 /** Memory used by the process and its heap, in bytes. */

@@ -44,27 +44,31 @@ export const plainEventLoop: EventLoop = {
   onNextTurn: setImmediate,
 };
 
-/** Interval of attempts to write to a full pipe, in ms. */
-const RETRY_INTERVAL_MS = 4;
+/** The pause between attempts doubles from 1 ms up to this limit. */
+const MAX_RETRY_PAUSE_MS = 16;
+
+/** Whether a read or write has failed because its non-blocking pipe wasn't ready. */
+export function isWouldBlock(error: unknown): boolean {
+  return (error as { code?: string }).code === "EAGAIN";
+}
 
 /**
- * Wraps `write` so that it retries while a non-blocking pipe is full
- * (`EAGAIN`). For example, stderr can be non-blocking when it shares a pipe
- * with stdout.
+ * Repeats a read or write until its non-blocking pipe is ready. For example, stderr
+ * can be non-blocking when it shares a pipe with stdout.
  */
-export function retryWhileFull(write: Output["write"]): Output {
-  return {
-    async write(bytes) {
-      for (;;) {
-        try {
-          return await write(bytes);
-        } catch (error) {
-          if ((error as { code?: string }).code !== "EAGAIN") throw error;
-          await sleep(plainEventLoop, RETRY_INTERVAL_MS);
-        }
-      }
-    },
-  };
+export async function retryUntilReady<T>(
+  operation: () => Promise<T>,
+): Promise<T> {
+  let pauseMs = 1;
+  while (true) {
+    try {
+      return await operation();
+    } catch (error) {
+      if (!isWouldBlock(error)) throw error;
+    }
+    await sleep(plainEventLoop, pauseMs);
+    pauseMs = Math.min(2 * pauseMs, MAX_RETRY_PAUSE_MS);
+  }
 }
 
 /** V8's `gc` function. */

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { EventEmitter } from "node:events";
-import { retryWhileFull } from "../../../lib/core/stdio/runtime.ts";
+import { retryUntilReady } from "../../../lib/core/stdio/runtime.ts";
 import { socketInput, socketOutput } from "../../../lib/core/stdio/sockets.ts";
 
 function fakeStdin() {
@@ -69,16 +69,16 @@ Deno.test("sockets: a write resolves with its length, or fails without ending th
   await assertRejects(() => write(new Uint8Array(3)), Error, "closed");
 });
 
-Deno.test("retryWhileFull: it repeats a write only after EAGAIN", async () => {
+Deno.test("retryUntilReady: it repeats a write only after EAGAIN", async () => {
   const codes = ["EPIPE", "EAGAIN"];
-  const { write } = retryWhileFull(() => {
+  const write = () => {
     const code = codes.shift();
     return code
       ? Promise.reject(Object.assign(new Error(code), { code }))
       : Promise.resolve(1);
-  });
-  await assertRejects(() => write(new Uint8Array(1)), Error, "EPIPE");
-  assertEquals(await write(new Uint8Array(1)), 1);
+  };
+  await assertRejects(() => retryUntilReady(write), Error, "EPIPE");
+  assertEquals(await retryUntilReady(write), 1);
 });
 
 Deno.test("sockets: an error between two reads fails the read after the last bytes", async () => {
