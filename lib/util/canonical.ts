@@ -1,6 +1,6 @@
 /** Serializes JSON values in a canonical form, so that they compare as strings. */
 import { isObject } from "./is_object.ts";
-import { NUMBER_MARK, unmark } from "./whole_float.ts";
+import { isRawJson, SOURCE_JSON } from "./source_json.ts";
 
 /**
  * Serializes a value as JSON with sorted object keys, so that equal values produce
@@ -19,25 +19,25 @@ export function canonicalStart(value: unknown, length: number): string {
   if (typeof value === "number") return String(value); // fast path
   // Each item takes at least one character, so `length` items are enough.
   const json = JSON.stringify(normalize(value, length));
-  return unmark(json ?? "null"); // `JSON.stringify` may return `undefined`
+  return json ?? "null"; // `JSON.stringify` may return `undefined`
 }
 
 /**
- * Prepares a value for `JSON.stringify`: sorts object keys, marks bigints, and
+ * Prepares a value for `JSON.stringify`: sorts object keys, converts bigints, and
  * truncates arrays to `maxItems`. The input is not modified.
  *
  * This is deliberately a single function. Helpers would add stack frames at each
  * level of recursion, so deeply nested values would overflow the stack sooner.
  */
 function normalize(value: unknown, maxItems: number): unknown {
-  if (typeof value === "bigint") return NUMBER_MARK + value;
+  if (typeof value === "bigint") return SOURCE_JSON.rawJSON(String(value));
   if (Array.isArray(value)) {
     const items = value.length > maxItems ? value.slice(0, maxItems) : value;
     // Fast path: long arrays usually hold only numbers, which need no changes.
     if (items.every((item) => typeof item === "number")) return items;
     return items.map((item) => normalize(item, maxItems));
   }
-  if (!isObject(value)) return value;
+  if (!isObject(value) || isRawJson(value)) return value;
   if (typeof value["toJSON"] === "function") {
     return normalize(value["toJSON"](), maxItems);
   }

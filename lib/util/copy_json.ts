@@ -1,4 +1,5 @@
 /** Copies values as a message between nodes would. */
+import { parseJson } from "./json.ts";
 import { toJson } from "./to_json.ts";
 
 /** Deeper values take the slow way, which detects cycles and needs less of the stack. */
@@ -8,7 +9,7 @@ const NOT_PLAIN = Symbol("not plain");
 
 /**
  * Returns a value as the receiver of a message would see it: a deep copy in which
- * a `Date` is a string, and fields that are `undefined` are missing.
+ * a `Date` is a string, a small bigint is a number, and fields that are `undefined` are missing.
  * A value that JSON omits, such as a function, becomes `undefined`.
  *
  * @param name Names the value in errors.
@@ -18,7 +19,7 @@ export function copyJson<T>(value: T, name: string = "value"): T {
   const copy = copyIfPlain(value, 0);
   if (copy !== NOT_PLAIN) return copy as T;
   const json = toJson(value, name);
-  return json === undefined ? undefined as T : JSON.parse(json);
+  return json === undefined ? undefined as T : parseJson(json);
 }
 
 /**

@@ -2,13 +2,10 @@
  * Parses and serializes JSON with Maelstrom's number semantics: large integers keep
  * all their digits, and `1.0` is distinct from `1`.
  */
+import { parseConverting, stringifyConverting } from "./json.ts";
 import { orElse } from "./or_else.ts";
-import {
-  NUMBER_MARK,
-  unmark,
-  VerbatimNumber,
-  WholeFloat,
-} from "./whole_float.ts";
+import { SOURCE_JSON } from "./source_json.ts";
+import { WholeFloat } from "./whole_float.ts";
 
 // Every unsafe integer and whole float matches one of these two patterns. Testing
 // them one after the other is faster than a combined pattern. The smallest
@@ -23,12 +20,8 @@ const WHOLE_FLOAT = /\d(?:\.0+(?!\d)|[eE][-+\d])/;
  * it isn't scanned again from each escaped quote.
  */
 export const JSON_STRING: RegExp = /"[^]*?(?:(?<!\\)(?:\\\\)*"|$)/;
-const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/;
-/**
- * Matches a string, a number or a brace. Strings are matched whole, so that the
- * digits and braces inside them are skipped.
- */
-const TOKEN = new RegExp(`${JSON_STRING.source}|${NUMBER.source}|[{}]`, "g");
+/** Matches a brace, or a whole string, so that the braces inside it are skipped. */
+const TOKEN = new RegExp(`${JSON_STRING.source}|[{}]`, "g");
 const INTEGER = /^-?\d+$/;
 
 /**
@@ -47,7 +40,7 @@ export function parseUnsafeInteger(token: string): bigint | undefined {
  */
 function toExactNumber(token: string): bigint | WholeFloat | undefined {
   if (INTEGER.test(token)) return parseUnsafeInteger(token);
-  const value = Number(token); // `NaN` for a string or a brace
+  const value = Number(token);
   return Number.isInteger(value) ? new WholeFloat(value) : undefined;
 }
 
@@ -60,29 +53,23 @@ export function parsesExactly(text: string): boolean {
 }
 
 /**
- * Parses JSON, preserving large integers and floats such as `1.0`. A reviver sees
- * numbers only after rounding, so these numbers are first rewritten as strings
- * prefixed with {@linkcode NUMBER_MARK}. The reviver then converts those strings.
+ * Parses JSON, preserving large integers and floats such as `1.0`.
  *
- * @param toExact Returns the value of a token, or `undefined` to leave it to
- * `JSON.parse`. It also receives strings and braces, and is not called at all if
- * {@linkcode parsesExactly} accepts the text.
+ * @param toExact Returns the value of a number, or `undefined` to leave it to
+ * `JSON.parse`. It is not called at all if {@linkcode parsesExactly} accepts the text.
  * @throws {SyntaxError} The text is not JSON.
  */
 export function parseExact(
   text: string,
-  toExact: (token: string) => unknown = toExactNumber,
+  toExact: (literal: string) => unknown = toExactNumber,
 ): unknown {
-  // Parse the original first to validate it. Marking turns numbers into strings,
-  // which would make invalid JSON such as `{1.0: 2}` valid.
-  const plain: unknown = JSON.parse(text);
-  if (parsesExactly(text)) return plain; // fast path
-  return replaceTokens(text, plain, toExact);
+  if (parsesExactly(text)) return JSON.parse(text); // fast path
+  return parseConverting(text, toExact);
 }
 
 /**
  * Parses JSON so that {@linkcode stringifyExact} writes its numbers as they were
- * typed. A number that JavaScript would write differently becomes a {@linkcode VerbatimNumber}.
+ * typed. A number that JavaScript would write differently becomes raw JSON.
  *
  * @param mayRespell Whether such a number may stay a number, as 1.50 may become 1.5.
  * @throws {SyntaxError} The text is not JSON.
@@ -91,30 +78,9 @@ export function parseVerbatim(
   text: string,
   mayRespell: (literal: string) => boolean = () => false,
 ): unknown {
-  return replaceTokens(text, JSON.parse(text), (token) => {
-    const isNumber = /^[-\d]/.test(token);
-    if (!isNumber || String(Number(token)) === token) return undefined;
-    if (mayRespell(token)) return undefined;
-    return new VerbatimNumber(token);
-  });
-}
-
-/** @param plain The parsed text, which is the result if no token has another value. */
-function replaceTokens(
-  text: string,
-  plain: unknown,
-  toExact: (token: string) => unknown,
-): unknown {
-  const marked = text.replace(TOKEN, (token) => {
-    if (toExact(token) === undefined) return token;
-    return JSON.stringify(NUMBER_MARK + token);
-  });
-  if (marked === text) return plain; // avoid the slow reviver
-  return JSON.parse(marked, (_key, value: unknown) => {
-    const isMarked = typeof value === "string" && value.startsWith(NUMBER_MARK);
-    if (!isMarked) return value;
-    // A string of the original text may start with the mark too.
-    return toExact(value.slice(NUMBER_MARK.length)) ?? value;
+  return parseConverting(text, (literal) => {
+    const isKept = String(Number(literal)) === literal || mayRespell(literal);
+    return isKept ? undefined : SOURCE_JSON.rawJSON(literal);
   });
 }
 
@@ -123,17 +89,9 @@ export function tryParseExact(text: string): unknown {
   return orElse(() => parseExact(text), undefined);
 }
 
-/** Like `JSON.stringify`, but writes bigints and whole floats as JSON numbers. */
+/** Like `stringifyJson`, but for bigints of any length, as tested programs may write them. */
 export function stringifyExact(value: unknown): string {
-  try {
-    return unmark(JSON.stringify(value)); // several times as fast as with a replacer
-  } catch { // probably a bigint; any other error is thrown again below
-    return unmark(JSON.stringify(value, markBigint));
-  }
-}
-
-function markBigint(_key: string, value: unknown): unknown {
-  return typeof value === "bigint" ? NUMBER_MARK + value : value;
+  return stringifyConverting(value, String);
 }
 
 /**

@@ -2,7 +2,9 @@
  * Reads and writes JSON whose integers keep all their digits. An integer that a
  * JavaScript number would change is a bigint. Every other number is a number.
  */
-import { findNumber, hasLongNumber } from "./json_scan.ts";
+import { findNumber, hasLongNumber, MIN_UNSAFE_DIGITS } from "./json_scan.ts";
+import { parseLargeJson, stringifyDeepJson } from "./large_json.ts";
+import { SOURCE_JSON } from "./source_json.ts";
 
 /**
  * The maximum number of digits of a bigint, whose conversion takes more than linear
@@ -13,34 +15,13 @@ const LEAST_REFUSED_INTEGER = 10n ** BigInt(MAX_INTEGER_DIGITS);
 
 const INTEGER = /^-?\d+$/;
 
-/** The parts of ES2026's `JSON` that TypeScript doesn't declare. */
-interface JsonWithSource {
-  parse(
-    text: string,
-    reviver: (key: string, value: unknown, context: Context) => unknown,
-  ): unknown;
-  rawJSON(text: string): object;
-  isRawJSON(value: unknown): boolean;
-}
-
-/** What a reviver learns about a value. Only primitives have a source. */
-interface Context {
-  source: string;
-}
-
-/** `JSON`, with its access to the text of numbers. */
-export const SOURCE_JSON = JSON as unknown as JsonWithSource;
+/** JSON of this length has at most 1,000 levels, which leaves a reviver enough stack. */
+const MAX_REVIVED_LENGTH = 2000;
 
 /** Whether a JSON number is an integer that JavaScript would write with other digits. */
 export function needsBigint(literal: string): boolean {
-  const number = Number(literal);
-  return !Number.isSafeInteger(number) && INTEGER.test(literal) &&
-    String(number) !== literal;
-}
-
-/** Whether {@linkcode parseJson} finds a bigint in some JSON. */
-export function hasBigint(json: string): boolean {
-  return hasLongNumber(json) && findNumber(json, needsBigint) !== undefined;
+  return literal.length >= MIN_UNSAFE_DIGITS && INTEGER.test(literal) &&
+    String(Number(literal)) !== literal;
 }
 
 /**
@@ -49,7 +30,7 @@ export function hasBigint(json: string): boolean {
  */
 // deno-lint-ignore no-explicit-any -- as for `JSON.parse`, the caller knows the type
 export function parseJson(json: string): any {
-  if (!hasBigint(json)) return JSON.parse(json); // fast path
+  if (!hasLongNumber(json)) return JSON.parse(json); // fast path
   return parseConverting(
     json,
     (literal) => needsBigint(literal) ? BigInt(literal) : undefined,
@@ -57,9 +38,7 @@ export function parseJson(json: string): any {
 }
 
 /**
- * Parses JSON, and converts numbers from their text. This takes 1 µs for each value,
- * which is up to 50 times as long as a plain `JSON.parse`. It is also recursive, and
- * runs out of stack at about 3,000 levels.
+ * Parses JSON, and converts numbers from their text.
  *
  * @param convert Returns a number's value, or `undefined` for the usual one.
  */
@@ -67,6 +46,9 @@ export function parseConverting(
   json: string,
   convert: (literal: string) => unknown,
 ): unknown {
+  if (json.length > MAX_REVIVED_LENGTH) return parseLargeJson(json, convert);
+  const isConverted = (literal: string) => convert(literal) !== undefined;
+  if (!findNumber(json, isConverted)) return JSON.parse(json); // a reviver is slow
   return SOURCE_JSON.parse(
     json,
     (_key, value, { source }) =>
@@ -81,11 +63,13 @@ export function parseConverting(
  * @throws {RangeError} A bigint has more than {@linkcode MAX_INTEGER_DIGITS} digits.
  */
 export function stringifyJson(value: unknown): string {
-  return stringifyConverting(value, (integer) => {
-    const size = integer < 0n ? -integer : integer;
-    if (size < LEAST_REFUSED_INTEGER) return String(integer);
-    throw new RangeError(`a bigint has more than ${MAX_INTEGER_DIGITS} digits`);
-  });
+  return stringifyConverting(value, toLimitedLiteral);
+}
+
+function toLimitedLiteral(integer: bigint): string {
+  const size = integer < 0n ? -integer : integer;
+  if (size < LEAST_REFUSED_INTEGER) return String(integer);
+  throw new RangeError(`a bigint has more than ${MAX_INTEGER_DIGITS} digits`);
 }
 
 /** Like `JSON.stringify`, but writes each bigint as the literal that `convert` returns. */
@@ -95,13 +79,17 @@ export function stringifyConverting(
 ): string {
   try {
     return JSON.stringify(value); // several times as fast as with a replacer
-  } catch (error) {
-    if (!(error instanceof TypeError)) throw error;
-    // The cause is a bigint, or else the error is thrown again.
+  } catch {
+    // Unless the cause is a bigint or the stack, the next attempt fails in the same way.
+  }
+  try {
     return JSON.stringify(
       value,
       (_key, field: unknown) =>
         typeof field === "bigint" ? SOURCE_JSON.rawJSON(convert(field)) : field,
     );
+  } catch (error) {
+    if (error instanceof RangeError) return stringifyDeepJson(value, convert);
+    throw error;
   }
 }

@@ -6,7 +6,6 @@
 const QUOTE = '"'.charCodeAt(0);
 const BACKSLASH = "\\".charCodeAt(0);
 const COLON = ":".charCodeAt(0);
-const COMMA = ",".charCodeAt(0);
 const POINT = ".".charCodeAt(0);
 const MINUS = "-".charCodeAt(0);
 const ZERO = "0".charCodeAt(0);
@@ -17,7 +16,7 @@ const CLOSING_BRACKET = "]".charCodeAt(0);
 const CLOSING_BRACE = "}".charCodeAt(0);
 
 /** A JavaScript number keeps every decimal with fewer digits, within its range. */
-const MIN_UNSAFE_DIGITS = 16;
+export const MIN_UNSAFE_DIGITS = 16;
 const NUMBER = /[\d.eE+-]+/y;
 
 /**
@@ -47,32 +46,13 @@ export function mayExceedCount(
 
 /** Returns the number of objects, arrays and fields. */
 export function countParts(line: string): number {
-  return countOpeningsAnd(COLON, line);
-}
-
-/**
- * Returns the number of values inside objects and arrays. An empty object or array
- * counts as if it had one.
- */
-export function countValues(line: string): number {
-  return countOpeningsAnd(COMMA, line);
-}
-
-function countOpeningsAnd(separator: number, line: string): number {
   let count = 0;
   for (let at = 0; at < line.length; at++) {
     const code = line.charCodeAt(at);
     if (code === QUOTE) at = findClosingQuote(line, at);
-    else if (isOpening(code) || code === separator) count++;
+    else if (isOpening(code) || code === COLON) count++;
   }
   return count;
-}
-
-/** Whether a line has objects or arrays that are nested deeper than `maxDepth`. */
-export function isDeeperThan(line: string, maxDepth: number): boolean {
-  // Pruning changes a line only if it has a value beyond the maximum depth.
-  return mayExceedCount(line, "[{", maxDepth) &&
-    pruneBelow(line, maxDepth) !== line;
 }
 
 /**
@@ -100,19 +80,30 @@ export function pruneBelow(line: string, maxDepth: number): string {
   return pruned + line.slice(copyFrom);
 }
 
-/** Returns the text of the first number that passes a test. */
+/** A number in a line, and the index of its first character. */
+interface FoundNumber {
+  literal: string;
+  at: number;
+}
+
+/**
+ * Returns the first number whose text passes a test.
+ *
+ * @param from The index at which the search starts. It must not be inside a string.
+ */
 export function findNumber(
   line: string,
   test: (literal: string) => boolean,
-): string | undefined {
-  for (let at = 0; at < line.length; at++) {
+  from = 0,
+): FoundNumber | undefined {
+  for (let at = from; at < line.length; at++) {
     const code = line.charCodeAt(at);
     if (code === QUOTE) at = findClosingQuote(line, at);
     else if (code === MINUS || isDigitOrPoint(code)) {
       NUMBER.lastIndex = at;
       NUMBER.test(line);
       const literal = line.slice(at, NUMBER.lastIndex);
-      if (test(literal)) return literal;
+      if (test(literal)) return { literal, at };
       at += literal.length - 1;
     }
   }
@@ -151,7 +142,7 @@ function isClosing(code: number): boolean {
  * Returns the index of the quote that closes a string, or else the length of
  * the line.
  */
-export function findClosingQuote(line: string, start: number): number {
+function findClosingQuote(line: string, start: number): number {
   let quote = line.indexOf('"', start + 1);
   while (quote !== -1 && isEscaped(line, quote)) {
     quote = line.indexOf('"', quote + 1);

@@ -1,5 +1,6 @@
 /** Finds the values that JSON would silently replace, such as a `Map` or `NaN`. */
 import { isThenable } from "./guard.ts";
+import { applyToJson } from "./source_json.ts";
 
 /** A value that JSON would replace. */
 interface Loss {
@@ -29,7 +30,7 @@ const MAX_PLAIN_DEPTH = 100;
  * `undefined` if there is none. The search is iterative, because deep nesting could
  * overflow the stack.
  *
- * @param root A value that `JSON.stringify` has accepted, so it has no cycles.
+ * @param root A value that `stringifyJson` has accepted, so it has no cycles.
  * @param rootName The start of the path, such as "body".
  */
 export function describeLostContents(
@@ -43,7 +44,7 @@ export function describeLostContents(
     key: Place["key"],
     parent?: Place,
   ): string | undefined {
-    const value = hasToJson(field) ? field.toJSON(String(key)) : field;
+    const value = applyToJson(field, key);
     const loss = findLoss(value);
     if (loss !== undefined) {
       const path = formatPath({ key, parent });
@@ -81,11 +82,6 @@ function isPlain(value: unknown, depth: number): boolean {
   const fields = value as Record<string, unknown>;
   for (const key in fields) if (!isPlain(fields[key], depth + 1)) return false;
   return true;
-}
-
-function hasToJson(value: unknown): value is { toJSON(key: string): unknown } {
-  return typeof value === "object" && value !== null && "toJSON" in value &&
-    typeof value.toJSON === "function";
 }
 
 function findLoss(value: unknown): Loss | undefined {

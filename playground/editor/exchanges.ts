@@ -1,4 +1,5 @@
 /** Example requests and replies of each workload, for the editor's guide. */
+import { stringifyJson } from "../../lib/util/json.ts";
 
 /** A request, and a possible reply. */
 export interface Exchange {
@@ -147,7 +148,7 @@ export const EXCHANGES: Readonly<Record<string, readonly Exchange[]>> = {
 /** Formats a JSON value as a JavaScript literal, such as `{ type: "read" }`. */
 export function formatAsCode(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(formatAsCode).join(", ")}]`;
-  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  if (typeof value !== "object" || value === null) return stringifyJson(value);
   const fields = Object.entries(value).map(([name, field]) =>
     `${name}: ${formatAsCode(field)}`
   );

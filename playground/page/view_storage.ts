@@ -2,6 +2,7 @@
  * Stores the "view" of a browser tab, which is its open file, lesson and panel,
  * so that a reload can restore it.
  */
+import { parseJson, stringifyJson } from "../../lib/util/json.ts";
 
 /** The name of the current view in the tab's storage. */
 const VIEW_KEY = "gyre view";
@@ -21,7 +22,7 @@ export function storedView<T>(): T | undefined {
   if (!isReload) return undefined;
   try {
     const latest = sessionStorage.getItem(VIEW_KEY);
-    return latest === null ? undefined : JSON.parse(latest);
+    return latest === null ? undefined : parseJson(latest);
   } catch { // the storage is blocked, or the text is damaged
     return undefined;
   }
@@ -37,8 +38,8 @@ export function isLeaving(): boolean {
 /** Stores the view, for {@linkcode storedView}. */
 export function storeView(view: unknown): void {
   if (isLeaving()) return;
-  const text = JSON.stringify(view);
-  if (JSON.stringify(history.state) !== text) history.replaceState(view, "");
+  const text = stringifyJson(view);
+  if (stringifyJson(history.state) !== text) history.replaceState(view, "");
   try {
     sessionStorage.setItem(VIEW_KEY, text);
   } catch {

@@ -1,4 +1,5 @@
 /** The messages and faults of a recording, by time. */
+import { parseJson } from "../../lib/util/json.ts";
 import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
 import type { TraceEvent } from "../../lib/testing/trace/event.ts";
 import type { Blamed, Cut, Flying, NodeState } from "../frame.ts";
@@ -38,7 +39,7 @@ export class Timeline {
   #longestFlightMs = MIN_FLIGHT_MS;
 
   constructor(trace: readonly string[]) {
-    for (const line of trace) this.#add(JSON.parse(line));
+    for (const line of trace) this.#add(parseJson(line));
     for (const message of this.#inFlight) this.#holdUntilEnd(message);
   }
 

@@ -1,4 +1,5 @@
 /** Describes the user's changes to a run. */
+import { stringifyJson } from "../../lib/util/json.ts";
 import type {
   ClockIntervention,
   Intervention,
@@ -47,7 +48,7 @@ export function describeChange(
     case "clock":
       return describeClocks(change);
     case "send": {
-      const body = JSON.stringify(change.body);
+      const body = stringifyJson(change.body);
       return `${change.src} sends ${change.dest} ${body}`;
     }
     case "ask": {
@@ -75,8 +76,8 @@ function describePartition(groups: readonly (readonly string[])[]): string {
 
 function describeOperation({ f, key, value }: Operation): string {
   const parts: string[] = [];
-  if (key !== undefined) parts.push(`key ${JSON.stringify(key)}`);
-  if (value !== undefined) parts.push(JSON.stringify(value));
+  if (key !== undefined) parts.push(`key ${stringifyJson(key)}`);
+  if (value !== undefined) parts.push(stringifyJson(value));
   return `${f} ${parts.join(", ")}`.trim();
 }
 

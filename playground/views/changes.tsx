@@ -1,6 +1,7 @@
 /** The list of the user's changes to the run, which can be edited. */
 import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
+import { stringifyJson } from "../../lib/util/json.ts";
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import { changeInterventions, undo } from "../page/intervene.ts";
 import { formatMs } from "../page/format_ms.ts";
@@ -52,7 +53,7 @@ export function Changes(): VNode | null {
       <ol class="list" aria-label="Changes">
         {changes.map((change, index) => (
           <Item
-            key={`${index} ${JSON.stringify(change)}`}
+            key={`${index} ${stringifyJson(change)}`}
             change={change}
             index={index}
           />

@@ -6,6 +6,7 @@ import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import { errorMessage } from "../../lib/util/describe_error.ts";
+import { parseJson, stringifyJson } from "../../lib/util/json.ts";
 import { changeInterventions } from "../page/intervene.ts";
 import { interventions } from "../page/model.ts";
 import { submitting } from "./elements.ts";
@@ -41,7 +42,7 @@ export function EditChange({ change, index, close }: {
 }): VNode {
   const { step, atMs, ...action } = change;
   const time = useSignal(atMs === undefined ? "" : String(atMs));
-  const text = useSignal(JSON.stringify(action));
+  const text = useSignal(stringifyJson(action));
   const problem = useSignal("");
   const save = async () => {
     problem.value = "";
@@ -49,7 +50,7 @@ export function EditChange({ change, index, close }: {
     const moment = isMoved ? { atMs: Number(time.value) } : { step, atMs };
     let edited: Intervention;
     try {
-      edited = { ...moment, ...JSON.parse(text.value) };
+      edited = { ...moment, ...parseJson(text.value) };
     } catch (error) {
       problem.value = `This is not JSON: ${errorMessage(error)}`;
       return;

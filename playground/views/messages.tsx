@@ -4,6 +4,7 @@
  */
 import type { VNode } from "preact";
 import { isClient } from "../../lib/testing/causes/messages/message.ts";
+import { parseVerbatim } from "../../lib/util/exact_json.ts";
 import { plural } from "../../lib/util/plural.ts";
 import { describeEnds, describeFate } from "../message_words.ts";
 import { goToMessage } from "../page/causes.ts";
@@ -197,7 +198,7 @@ export function SelectedMessage(
 /** Indents JSON, with each flat array on one line. A garbled body stays as it is. */
 function indent(body: string): string {
   try {
-    return JSON.stringify(JSON.parse(body), null, 2)
+    return JSON.stringify(parseVerbatim(body), null, 2)
       .replace(FLAT_ARRAY, (array) => array.replace(/\n\s*/g, " "));
   } catch {
     return body;

@@ -2,6 +2,7 @@
  * The forms with which the user can send a client's request by hand, for each
  * workload.
  */
+import { stringifyJson } from "../../lib/util/json.ts";
 import type {
   InterventionAction,
   Operation,
@@ -83,7 +84,7 @@ export function newValue(
   const first = 10 ** Math.max(3, digits) + 1;
   const asked = interventions.filter(({ kind }) => kind === "ask");
   // Avoid every number that occurs anywhere in the user's earlier requests.
-  const used = JSON.stringify(asked).match(/\d+/g) ?? [];
+  const used = stringifyJson(asked).match(/\d+/g) ?? [];
   const values = new Set(used.map(Number));
   let value = first;
   while (values.has(value)) value++;

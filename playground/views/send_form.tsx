@@ -3,6 +3,7 @@ import { type Signal, signal, useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import { SIMULATION_DEFAULTS } from "../../lib/testing/sim/options.ts";
 import { errorMessage } from "../../lib/util/describe_error.ts";
+import { parseJson } from "../../lib/util/json.ts";
 import type { Frame } from "../frame.ts";
 import { newClientId } from "../lessons/lesson.ts";
 import { intervene } from "../page/intervene.ts";
@@ -99,7 +100,7 @@ function chooseForm(forms: readonly RequestForm[]): RequestForm | undefined {
 function sendJson(src: string, dest: string, json: string): string | undefined {
   let body;
   try {
-    body = JSON.parse(json);
+    body = parseJson(json);
   } catch (error) {
     return `This is not JSON: ${errorMessage(error)}`;
   }

@@ -4,6 +4,7 @@
  */
 import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
+import { stringifyJson } from "../../lib/util/json.ts";
 import { interventions, recipe } from "../page/model.ts";
 import { computeRunHash } from "../page/run.ts";
 
@@ -14,7 +15,7 @@ export function TraceHash(): VNode {
     { run: string; hash: string | undefined } | undefined
   >(undefined);
   const isComputing = useSignal(false);
-  const run = JSON.stringify([recipe.value, interventions.value]);
+  const run = stringifyJson([recipe.value, interventions.value]);
   const compute = async () => {
     isComputing.value = true;
     computed.value = { run, hash: await computeRunHash() };

@@ -1,4 +1,5 @@
 /** Finds the outcomes of the requests that the user has made clients send. */
+import { stringifyJson } from "../../lib/util/json.ts";
 import type {
   HistoryEntry,
   Intervention,
@@ -79,7 +80,7 @@ function isEntryFor(
 
 function isSameOperation(a: Operation, b: Operation): boolean {
   return a.f === b.f &&
-    JSON.stringify([a.key, a.value]) === JSON.stringify([b.key, b.value]);
+    stringifyJson([a.key, a.value]) === stringifyJson([b.key, b.value]);
 }
 
 function describeOutcome(
@@ -90,7 +91,7 @@ function describeOutcome(
       outcome: "answered",
       text: result === undefined
         ? "confirmed"
-        : `answered ${JSON.stringify(result)}`,
+        : `answered ${stringifyJson(result)}`,
     };
   }
   return error === undefined || unanswered

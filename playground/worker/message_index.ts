@@ -2,6 +2,7 @@
  * Indexes the messages of a trace, and their "fates": whether each is in
  * flight, has arrived or was lost.
  */
+import { parseJson, stringifyJson } from "../../lib/util/json.ts";
 import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
 import type { HistoryEntry } from "../../lib/testing/sim/mod.ts";
 import type { Lost } from "../frame.ts";
@@ -182,7 +183,7 @@ function* backwards<T extends object>(items: readonly T[]): Generator<T> {
 }
 
 function parse({ json }: Sent): SendEvent {
-  return JSON.parse(json);
+  return parseJson(json);
 }
 
 function toLost(sent: Sent, { atMs, why }: Ending): Lost {
@@ -208,7 +209,7 @@ function toRow(sent: Sent, lineCount: number, maxLength: number): MessageRow {
     error: classifyError(body),
     fate: ending?.fate ?? IN_FLIGHT,
     why: ending?.why,
-    body: truncate(JSON.stringify(body), maxLength),
+    body: truncate(stringifyJson(body), maxLength),
   };
 }
 

@@ -4,6 +4,7 @@ import type { SessionCommand } from "../../lib/protocols/raft/sessions.ts";
 import type { HistoryEntry } from "../../lib/testing/sim/mod.ts";
 import type { TracedBody, TraceEvent } from "../../lib/testing/trace/event.ts";
 import { getOrInsert } from "../../lib/util/get_or_insert.ts";
+import { parseJson, stringifyJson } from "../../lib/util/json.ts";
 
 /** A command of Raft that a node has created for a client's write. */
 interface TracedCommand {
@@ -43,16 +44,16 @@ function traceCommands(
   { node, key, value }: HistoryEntry,
   trace: readonly string[],
 ): TracedCommand[] {
-  const writeText = JSON.stringify({ type: "write", key, value });
+  const writeText = stringifyJson({ type: "write", key, value });
   const commandsById = new Map<string, TracedCommand>();
   for (const line of trace) {
     // Searching the text is faster than parsing every line of the trace.
     if (!line.includes(writeText)) continue;
-    const { t, src, body }: TraceEvent = JSON.parse(line);
+    const { t, src, body }: TraceEvent = parseJson(line);
     if (body === undefined) continue;
     for (const { session, number, command } of listCommands(body)) {
       if (serverOf(session) !== node) continue;
-      if (JSON.stringify(command) !== writeText) continue;
+      if (stringifyJson(command) !== writeText) continue;
       // Retries and retransmissions keep the session and the number.
       const traced = getOrInsert(commandsById, `${session} ${number}`, () => ({
         firstSentMs: t,

@@ -2,6 +2,7 @@
  * Distinguishes the steps in which a Raft node decides something, such as a
  * vote or a new log entry, from routine steps such as heartbeats.
  */
+import { parseJson, stringifyJson } from "../../lib/util/json.ts";
 import type { NodeSnapshot, Snapshot } from "../../lib/testing/sim/mod.ts";
 import { lastTermOf, replicaOf } from "./replica.ts";
 
@@ -53,13 +54,13 @@ export function hasDecided(
 
 function readAnswers(lines: readonly string[]): Answer[] {
   return lines.filter((line) => HAS_ANSWER.test(line))
-    .map((line): Partial<Answer> => JSON.parse(line))
+    .map((line): Partial<Answer> => parseJson(line))
     .filter((event): event is Answer => event.body !== undefined);
 }
 
 /** Returns a key without the time and the message's number, so that a repeated answer has the same key. */
 function toAnswerKey({ src, dest, body }: Answer): string {
-  return JSON.stringify([src, dest, body]);
+  return stringifyJson([src, dest, body]);
 }
 
 /**

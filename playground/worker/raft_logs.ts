@@ -1,4 +1,5 @@
 /** Formats the logs of Raft replicas. */
+import { stringifyJson } from "../../lib/util/json.ts";
 import { type Entry, serverOf } from "../../lib/protocols/raft/messages.ts";
 import type { SessionCommand } from "../../lib/protocols/raft/sessions.ts";
 import type { NodeSnapshot, Snapshot } from "../../lib/testing/sim/mod.ts";
@@ -89,7 +90,7 @@ export function describeEntry(entry: Entry): string {
 }
 
 function describeCommand(command: unknown): string {
-  const json = JSON.stringify;
+  const json = stringifyJson;
   const { type, key, value, from, to }: Record<string, unknown> = Object(
     command,
   );

@@ -7,6 +7,7 @@ import type { Entry } from "../../lib/protocols/raft/messages.ts";
 import type { Snapshot } from "../../lib/testing/sim/mod.ts";
 import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
 import type { TracedBody } from "../../lib/testing/trace/event.ts";
+import { parseJson } from "../../lib/util/json.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { MessageRow } from "../panels.ts";
 import { describeEntry } from "./raft_logs.ts";
@@ -90,7 +91,7 @@ export function describeRaftStep(
 }
 
 function toReceived({ src, body }: Message): Received {
-  return { ...JSON.parse(body), src };
+  return { ...parseJson(body), src };
 }
 
 function listBodiesSentBy(

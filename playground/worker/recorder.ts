@@ -1,4 +1,5 @@
 /** Collects data for the panels from a run's trace. */
+import { parseJson } from "../../lib/util/json.ts";
 import { inColourOrder } from "../../lib/testing/diagram/message_colours.ts";
 import type { HistoryEntry } from "../../lib/testing/sim/mod.ts";
 import type { Elected, Frame, Lost } from "../frame.ts";
@@ -219,7 +220,7 @@ export class Recorder {
 
   #eventAt(line: number): TraceEvent | undefined {
     const json = this.#trace[line];
-    return json === undefined ? undefined : JSON.parse(json);
+    return json === undefined ? undefined : parseJson(json);
   }
 
   /**

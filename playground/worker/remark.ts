@@ -14,6 +14,7 @@ import type {
   SimulationCounts,
 } from "../../lib/testing/sim/mod.ts";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
+import { stringifyJson } from "../../lib/util/json.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { PastFault } from "../panels.ts";
 
@@ -84,8 +85,8 @@ function describeLostValues(
   read: readonly unknown[],
   added: readonly unknown[],
 ): string | undefined {
-  const kept = new Set(read.map((value) => JSON.stringify(value)));
-  const lost = added.filter((value) => !kept.has(JSON.stringify(value)));
+  const kept = new Set(read.map((value) => stringifyJson(value)));
+  const lost = added.filter((value) => !kept.has(stringifyJson(value)));
   if (lost.length === 0) return undefined;
   return `${lost.length} of ${plural(added.length, "confirmed value")}`;
 }

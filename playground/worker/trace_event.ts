@@ -2,6 +2,7 @@
  * The types of the trace events that the worker reads, and helpers for trace
  * lines.
  */
+import { parseJson } from "../../lib/util/json.ts";
 import type { TracedBody } from "../../lib/testing/trace/event.ts";
 import type { RpcStartEvent } from "../../lib/testing/trace/known_event.ts";
 
@@ -53,7 +54,7 @@ export type KnownEvent =
 
 /** Parses a line of a trace. */
 export function parseEvent(line: string): KnownEvent {
-  return JSON.parse(line);
+  return parseJson(line);
 }
 
 /** Whether an id names one of the key-value stores that all nodes share. */

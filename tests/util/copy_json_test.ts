@@ -22,7 +22,7 @@ Deno.test("a copy has only what a message would carry", () => {
 Deno.test("a value that JSON can't represent has no copy", () => {
   const cycle: unknown[] = [];
   cycle.push(cycle, cycle);
-  assertThrows(() => copyJson({ n: 1n }), TypeError);
+  assertThrows(() => copyJson({ n: 10n ** 1000n }), TypeError);
   assertThrows(() => copyJson(cycle), TypeError);
   assertThrows(() => copyJson([NaN]), TypeError, "'value[0]' is NaN");
   assertThrows(() => copyJson(new Map(), "x"), TypeError, "'x' is a Map");

@@ -4,6 +4,7 @@ import { canonical } from "../../util/canonical.ts";
 import { copyData } from "../../util/copy_data.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { isThenable } from "../../util/guard.ts";
+import { stringifyJson } from "../../util/json.ts";
 import { toJson } from "../../util/to_json.ts";
 import type {
   ReadOptions,
@@ -20,7 +21,7 @@ import { awaitWithinLimits, TIMED_OUT } from "./within_limits.ts";
 export type KvService = "lin-kv" | "seq-kv" | "lww-kv";
 
 /** The key of a value. */
-export type Key = string | number;
+export type Key = string | number | bigint;
 
 /**
  * A client for one of Maelstrom's key-value stores. Operations fail with an
@@ -321,7 +322,7 @@ export class Kv<V = unknown> {
  */
 function checkFinite(to: unknown, from: unknown): void {
   if (typeof to !== "number" || Number.isFinite(to)) return;
-  const input = from === undefined ? "undefined" : JSON.stringify(from);
+  const input = from === undefined ? "undefined" : stringifyJson(from);
   const problem = `The function of update returned ${to} for ${input}`;
   if (from !== undefined) throw new TypeError(problem);
   // The usual cause is arithmetic on the missing value, as in `undefined + 1`.

@@ -11,6 +11,8 @@ import {
   show,
 } from "../rpc/message.ts";
 import type { RpcCallback } from "../rpc/pending_rpcs.ts";
+import { findReplyIn, SkippedLineError } from "../rpc/reply_finder.ts";
+import { replaceUnreadableReply } from "../rpc/rpc_errors.ts";
 import { optionsOrEmpty } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
 import { type Clock, MAX_DELAY_MS } from "../../util/clock.ts";
@@ -666,8 +668,8 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   }
 
   /**
-   * Logs and counts input that is not a valid message. Its sender gets an error
-   * reply if possible.
+   * Logs and counts input that is not a valid message. If possible, a request gets
+   * an error reply, and a reply ends its RPC with error 13.
    *
    * @param line The input, or its start.
    * @param readableAt The time at which the line became readable: see
@@ -681,6 +683,12 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     const hint = this.#sender.transport?.hintFor?.(line, nodeId, nodeIds);
     const warning = `invalid line: ${error.message}: ${excerpt}`;
     this.#log.write("warn", hint ? `${warning}; ${hint}` : warning);
+    const reply = error instanceof SkippedLineError
+      ? error.reply
+      : findReplyIn(line);
+    if (reply !== undefined && nodeId !== undefined) {
+      this.#rpcs.settle(replaceUnreadableReply(reply, nodeId, error.message));
+    }
     if (error instanceof InvalidMessageError && error.replyTo) {
       const { src, dest, msgId } = error.replyTo;
       // Before `init`, the reply is sent from the line's `dest`, which is "" if invalid.

@@ -2,15 +2,9 @@
  * Finds the numbers in JSON that would leave a node with another value.
  * `JSON.parse` rounds them silently, so only the text can tell.
  */
-import { findClosingQuote } from "../../util/json_scan.ts";
+import { MAX_INTEGER_DIGITS, needsBigint } from "../../util/json.ts";
+import { findNumber, hasLongNumber } from "../../util/json_scan.ts";
 
-const QUOTE = '"'.charCodeAt(0);
-const POINT = ".".charCodeAt(0);
-const ZERO = "0".charCodeAt(0);
-const NINE = "9".charCodeAt(0);
-
-/** A JavaScript number keeps every decimal with fewer digits, within its range. */
-const MIN_UNSAFE_DIGITS = 16;
 /** The number of digits that identifies any 64-bit float. */
 const MAX_FLOAT_DIGITS = 17;
 /** A number with few digits can leave the range only with such an exponent. */
@@ -19,35 +13,32 @@ const LONG_EXPONENT = /\d[eE][+-]?\d{3}/;
 const MIN_ORDINARY = 1e-300;
 const MAX_ORDINARY = 1e300;
 
-const NUMBER = /[\d.eE+-]+/y;
 const INTEGER = /^-?\d+$/;
 
 /**
- * Returns the first number of a line that fails {@linkcode keepsValue}, without its
- * sign.
+ * Whether a line has a number that fails {@linkcode keepsValue}.
  *
  * @param line Valid JSON.
  * @param body The line's parsed body, which saves most lines a search.
  */
-export function findChangedNumber(
+export function hasChangedNumber(
   line: string,
   body: Record<string, unknown>,
-): string | undefined {
+): boolean {
   const isSuspect = hasLongNumber(line) ||
     (mayHoldExtremeNumber(body) && LONG_EXPONENT.test(line));
-  if (!isSuspect) return undefined; // fast path
-  for (let at = 0; at < line.length; at++) {
-    const code = line.charCodeAt(at);
-    if (code === QUOTE) at = findClosingQuote(line, at);
-    else if (isDigitOrPoint(code)) {
-      NUMBER.lastIndex = at;
-      NUMBER.test(line);
-      const literal = line.slice(at, NUMBER.lastIndex);
-      if (!keepsValue(literal)) return literal;
-      at += literal.length - 1;
-    }
-  }
-  return undefined;
+  if (!isSuspect) return false; // fast path
+  return findNumber(line, (literal) => !keepsValue(literal)) !== undefined;
+}
+
+/** Returns the first number of valid JSON that neither a number nor a bigint can hold. */
+export function findUnreadableNumber(json: string): string | undefined {
+  return findNumber(json, isUnreadable)?.literal;
+}
+
+function isUnreadable(literal: string): boolean {
+  if (!needsBigint(literal)) return !keepsValue(literal);
+  return literal.replace("-", "").length > MAX_INTEGER_DIGITS;
 }
 
 /**
@@ -78,22 +69,6 @@ function significantDigits(literal: string): string {
   return digits;
 }
 
-/** Whether a line has enough digits in a row for a number that may be rounded. */
-function hasLongNumber(line: string): boolean {
-  // Each window of 16 characters is read backwards, so that one character that
-  // is not a digit usually rules out the whole window.
-  let windowStart = 0;
-  let at = MIN_UNSAFE_DIGITS - 1;
-  while (at < line.length) {
-    if (!isDigitOrPoint(line.charCodeAt(at))) {
-      windowStart = at + 1;
-      at += MIN_UNSAFE_DIGITS;
-    } else if (at === windowStart) return true;
-    else at--;
-  }
-  return false;
-}
-
 /** Whether a field is nested, or is a number that may have become 0 or infinite. */
 function mayHoldExtremeNumber(body: Record<string, unknown>): boolean {
   for (const key in body) {
@@ -104,8 +79,4 @@ function mayHoldExtremeNumber(body: Record<string, unknown>): boolean {
     if (size < MIN_ORDINARY || size > MAX_ORDINARY) return true;
   }
   return false;
-}
-
-function isDigitOrPoint(code: number): boolean {
-  return (code >= ZERO && code <= NINE) || code === POINT;
 }

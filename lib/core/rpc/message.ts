@@ -2,14 +2,20 @@
 import { isThenable } from "../../util/guard.ts";
 import { isObject } from "../../util/is_object.ts";
 import { isSafeInteger } from "../../util/is_integer.ts";
-import { describeLostContents } from "../../util/lost_contents.ts";
-import { orElse } from "../../util/or_else.ts";
-import { findChangedNumber } from "./exact_numbers.ts";
+import {
+  MAX_INTEGER_DIGITS,
+  needsBigint,
+  parseJson,
+  stringifyJson,
+} from "../../util/json.ts";
 import {
   countParts,
   mayExceedCount,
   pruneBelow,
 } from "../../util/json_scan.ts";
+import { describeLostContents } from "../../util/lost_contents.ts";
+import { orElse } from "../../util/or_else.ts";
+import { findUnreadableNumber, hasChangedNumber } from "./exact_numbers.ts";
 
 /** The body of a message. */
 export interface Body {
@@ -108,8 +114,9 @@ function isMsgId(value: unknown): value is number {
  * - `msg_id` and `in_reply_to` are absent, or integers from 0 to below 2^53. Ids
  *   that are `null` are removed.
  * - The message is within {@linkcode MAX_DEPTH} and {@linkcode MAX_PARTS}.
- * - Each number keeps its value if JavaScript reads and writes it. That rules out
- *   1e400 and most integers above 2^53, but no number that JavaScript has written.
+ * - Each number keeps its value. An integer that a JavaScript number would change
+ *   becomes a `bigint`, of at most 1,000 digits. Other such numbers, like 1e400, are
+ *   invalid.
  *
  * @example
  * ```ts
@@ -125,14 +132,22 @@ function isMsgId(value: unknown): value is number {
  */
 export function decode(line: string): Message {
   const message = decodeForRouting(line);
-  const number = findChangedNumber(line, message.body);
-  if (number === undefined) return message;
+  if (!hasChangedNumber(line, message.body)) return message;
+  const unreadable = findUnreadableNumber(line);
+  if (unreadable !== undefined) {
+    throw new InvalidMessageError(describeUnreadable(unreadable), message);
+  }
+  const exact: Message = parseJson(line);
+  dropNullIds(exact.body);
+  return exact;
+}
+
+function describeUnreadable(number: string): string {
   const shown = number.slice(0, MAX_SHOWN_LENGTH);
-  const changed = Number(number);
-  throw new InvalidMessageError(
-    `JavaScript would change the number ${shown} to ${changed}: send it as a string`,
-    message,
-  );
+  const problem = needsBigint(number)
+    ? `the integer ${shown}… has more than ${MAX_INTEGER_DIGITS} digits`
+    : `JavaScript would change the number ${shown} to ${Number(number)}`;
+  return `${problem}: send it as a string`;
 }
 
 /**
@@ -165,7 +180,7 @@ export function decodeForRouting(line: string): Message {
  * @throws {TypeError} The message is invalid, or JSON can't represent it, for
  * example because of a promise, a `Map` or `NaN`.
  * @throws {RangeError} The message exceeds {@linkcode MAX_DEPTH} or
- * {@linkcode MAX_PARTS}.
+ * {@linkcode MAX_PARTS}, or has a `bigint` of more than 1,000 digits.
  */
 export function encode(message: Message): string {
   const problem = findShapeProblem(message);
@@ -188,7 +203,7 @@ export function encode(message: Message): string {
     }
     mayLoseContents = true;
   }
-  const line = JSON.stringify(message);
+  const line = stringifyJson(message);
   const limitProblem = findExceededLimit(line);
   if (limitProblem !== undefined) {
     throw new RangeError(`Cannot send as ${limitProblem}`);

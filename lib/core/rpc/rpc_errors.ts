@@ -1,7 +1,8 @@
 /** Errors of RPCs, other than the reaper's timeouts. */
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { isSafeInteger } from "../../util/is_integer.ts";
-import type { Body } from "./message.ts";
+import type { Body, Message } from "./message.ts";
+import type { ReplyAddress } from "./reply_finder.ts";
 
 /**
  * Maximum length of a destination's name, in UTF-16 code units. It limits the
@@ -38,6 +39,24 @@ export function parseErrorReply(body: Body): RpcError {
     typeof text === "string" ? text : "",
     { details: body },
   );
+}
+
+/**
+ * Creates the error reply that stands in for a reply that can't be read. Its code is
+ * indefinite, because the peer may have acted.
+ */
+export function replaceUnreadableReply(
+  { src, inReplyTo }: ReplyAddress,
+  dest: string,
+  problem: string,
+): Message {
+  const text = `the reply from ${src} can't be read: ${problem}`;
+  const code = ErrorCode.crash;
+  return {
+    src,
+    dest,
+    body: { type: "error", code, text, in_reply_to: inReplyTo },
+  };
 }
 
 /** Creates the error that all RPCs cancelled by a signal share. */

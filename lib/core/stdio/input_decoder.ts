@@ -1,4 +1,5 @@
 /** Decodes the input, and skips lines that are too long or not UTF-8. */
+import { ReplyFinder, SkippedLineError } from "../rpc/reply_finder.ts";
 
 /**
  * The number of bytes that each read asks for. It is one more than a pipe
@@ -18,8 +19,16 @@ const BOM = [0xef, 0xbb, 0xbf];
 /** Options of an {@linkcode InputDecoder}. */
 export interface InputDecoderOptions {
   maxLineBytes: number;
-  /** Called for each skipped line, with the first characters of the line. */
-  onSkipped: (prefix: string, reason: string) => void;
+  /** Called at the end of each skipped line, with its first characters. */
+  onSkipped: (prefix: string, error: SkippedLineError) => void;
+}
+
+/** A line that is being skipped. */
+interface SkippedLine {
+  prefix: string;
+  reason: string;
+  /** Gets all bytes of the line, because a reply's id may be at its end. */
+  replyFinder: ReplyFinder;
 }
 
 /**
@@ -33,8 +42,8 @@ export class InputDecoder {
   /** Starts with the unfinished line; the rest is free for the next read. */
   #buffer = new Uint8Array(BUFFER_BYTES);
   #unfinishedLength = 0;
-  /** Whether the bytes up to the next newline belong to a line that is too long. */
-  #isSkipping = false;
+  /** Set while the bytes up to the next newline belong to a line that is too long. */
+  #tooLong: SkippedLine | undefined;
   // Despite its name, `ignoreBOM` keeps a BOM in the text. `#decode` removes the first.
   readonly #lenientDecoder = new TextDecoder("utf-8", { ignoreBOM: true });
   readonly #strictDecoder = new TextDecoder("utf-8", {
@@ -67,8 +76,8 @@ export class InputDecoder {
       this.#keepUnfinishedLine(0, end);
       return "";
     }
-    const start = this.#isSkipping ? this.#buffer.indexOf(NEWLINE) + 1 : 0;
-    this.#isSkipping = false;
+    const start = this.#tooLong ? this.#buffer.indexOf(NEWLINE) + 1 : 0;
+    this.#finishTooLong(start);
     const text = this.#decode(this.#buffer.subarray(start, linesEnd));
     this.#keepUnfinishedLine(linesEnd, end);
     return text;
@@ -85,13 +94,23 @@ export class InputDecoder {
 
   /** Keeps an unfinished line for the next read, unless it is already too long. */
   #keepUnfinishedLine(start: number, end: number): void {
-    this.#unfinishedLength = this.#isSkipping ? 0 : end - start;
-    if (this.#unfinishedLength > this.#options.maxLineBytes) {
-      this.#isSkipping = true;
-      this.#unfinishedLength = 0;
-      this.#skipTooLong(this.#buffer.subarray(start, end));
+    if (this.#tooLong) {
+      this.#tooLong.replyFinder.add(this.#buffer.subarray(start, end));
+    } else if (end - start > this.#options.maxLineBytes) {
+      const line = this.#buffer.subarray(start, end);
+      this.#tooLong = this.#startSkipping(line, this.#tooLongReason);
     }
+    this.#unfinishedLength = this.#tooLong ? 0 : end - start;
     this.#compactAndResizeBuffer(start, end);
+  }
+
+  /** Reports the line that is too long, if there is one. It ends before `end`. */
+  #finishTooLong(end: number): void {
+    const line = this.#tooLong;
+    if (line === undefined) return;
+    this.#tooLong = undefined;
+    line.replyFinder.add(this.#buffer.subarray(0, end));
+    this.#report(line);
   }
 
   #compactAndResizeBuffer(start: number, end: number): void {
@@ -118,6 +137,7 @@ export class InputDecoder {
 
   /** Returns the text that is left at the end of the input. */
   end(): string {
+    this.#finishTooLong(0);
     return this.#decode(this.#buffer.subarray(0, this.#unfinishedLength));
   }
 
@@ -144,28 +164,36 @@ export class InputDecoder {
       const line = bytes.subarray(start, end);
       start = end + 1;
       if (line.length > this.#options.maxLineBytes) {
-        this.#skipTooLong(line);
+        this.#report(this.#startSkipping(line, this.#tooLongReason));
         continue;
       }
       try {
         text += this.#strictDecoder.decode(line) + "\n";
       } catch {
-        this.#skip(line, "not UTF-8");
+        this.#report(this.#startSkipping(line, "not UTF-8"));
       }
     }
     return text;
   }
 
-  #skipTooLong(line: Uint8Array): void {
-    this.#skip(line, `longer than ${this.#options.maxLineBytes} bytes`);
+  get #tooLongReason(): string {
+    return `longer than ${this.#options.maxLineBytes} bytes`;
   }
 
-  #skip(line: Uint8Array, reason: string): void {
+  /** @param bytes The line, or as much of it as has been read. */
+  #startSkipping(bytes: Uint8Array, reason: string): SkippedLine {
     this.#hasSeenLine = true;
     const prefix = this.#lenientDecoder.decode(
-      line.subarray(0, REPORTED_BYTES),
+      bytes.subarray(0, REPORTED_BYTES),
     );
-    this.#options.onSkipped(prefix, reason);
+    const replyFinder = new ReplyFinder();
+    replyFinder.add(bytes);
+    return { prefix, reason, replyFinder };
+  }
+
+  #report({ prefix, reason, replyFinder }: SkippedLine): void {
+    const error = new SkippedLineError(reason, replyFinder.address);
+    this.#options.onSkipped(prefix, error);
   }
 }
 

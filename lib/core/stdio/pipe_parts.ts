@@ -113,8 +113,7 @@ export function buildParts(
     nodeClock: node,
     decoder: new InputDecoder({
       maxLineBytes,
-      onSkipped: (lineStart, reason) =>
-        node.reject(lineStart, new Error(reason)),
+      onSkipped: (lineStart, error) => node.reject(lineStart, error),
     }),
     arrivalTimes: runtime.isSimulated ? undefined : new ArrivalTimes(loop),
   });

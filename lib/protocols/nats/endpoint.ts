@@ -2,6 +2,7 @@
 import type { Msg, Subscription } from "@nats-io/transport-node";
 import type { SendBody } from "../../core/node/handler.ts";
 import { decodeForRouting } from "../../core/rpc/message.ts";
+import { findReplyIn } from "../../core/rpc/reply_finder.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { guard } from "../../util/guard.ts";
@@ -213,6 +214,8 @@ function hasForgedSender(line: string, src: string): boolean {
   try {
     return JSON.parse(line)?.src !== src;
   } catch {
-    return false; // the node rejects and logs a line that is not JSON
+    // The node rejects and logs a line that is not JSON, but lets a reply end its RPC.
+    const reply = findReplyIn(line);
+    return reply !== undefined && reply.src !== src;
   }
 }

@@ -3,6 +3,7 @@ import type { AnyNode } from "../../core/node/node.ts";
 import { copyJson } from "../../util/copy_json.ts";
 import { describeError } from "../../util/describe_error.ts";
 import { ErrorCode, isRpcError, type RpcError } from "../../util/errors.ts";
+import { parseJson, stringifyJson } from "../../util/json.ts";
 import { requireSync } from "../../util/require_sync.ts";
 import { toJson } from "../../util/to_json.ts";
 import { warnIfAsync } from "../../util/warn_if_async.ts";
@@ -72,7 +73,7 @@ export class IsolatedMachine {
     try {
       const state = this.#saveState();
       const stateField = state === undefined ? "" : `"state":${state},`;
-      return `{${stateField}"sessions":${JSON.stringify(sessions)}}`;
+      return `{${stateField}"sessions":${stringifyJson(sessions)}}`;
     } catch (error) {
       logFailure(this.#node, error);
       this.#observer.onFailure("save", error);
@@ -82,7 +83,7 @@ export class IsolatedMachine {
 
   /** Restores the state in a snapshot's data, and returns the snapshot's sessions. */
   restore(data: string): SavedSessions {
-    const { state, sessions }: SavedState = JSON.parse(data);
+    const { state, sessions }: SavedState = parseJson(data);
     const restore = () =>
       warnIfAsync(this.#machine.restore(state), "restore", this.#node);
     try {

@@ -2,6 +2,7 @@
  * The in-memory Raft log. § refers to the Raft paper, or to Ongaro's thesis where
  * stated.
  */
+import { stringifyJson } from "../../util/json.ts";
 import type { Entry, Member, Snapshot } from "./messages.ts";
 
 /** Caches the length of each entry's JSON, in characters. */
@@ -10,7 +11,7 @@ const sizeCache = new WeakMap<Entry, number>();
 function sizeOf(entry: Entry): number {
   let size = sizeCache.get(entry);
   if (size === undefined) {
-    size = JSON.stringify(entry).length;
+    size = stringifyJson(entry).length;
     sizeCache.set(entry, size);
   }
   return size;

@@ -2,6 +2,7 @@
 import type { AnyNode } from "../../core/node/node.ts";
 import { findExceededLimit } from "../../core/rpc/message.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { stringifyJson } from "../../util/json.ts";
 import { type Member, memberOf } from "./messages.ts";
 import type { SessionCommand } from "./sessions.ts";
 
@@ -30,7 +31,7 @@ function buildLargestMessage(node: AnyNode, command: SessionCommand): string {
     a.length < b.length ? b : a
   );
   const member = memberOf(longestNodeId, LONGEST_RANDOM_NAME);
-  return JSON.stringify({
+  return stringifyJson({
     src: longestNodeId,
     dest: longestNodeId,
     body: {
@@ -75,7 +76,7 @@ function findSizeProblem(
   command: SessionCommand,
 ): string | undefined {
   const { maxMessageBytes } = node;
-  const isSmall = JSON.stringify(command).length <= SMALL_COMMAND_CHARS;
+  const isSmall = stringifyJson(command).length <= SMALL_COMMAND_CHARS;
   const smallCommandsFit =
     maxMessageBytes >= BYTES_PER_CHAR * SMALL_COMMAND_CHARS;
   if (isSmall && smallCommandsFit) return undefined;

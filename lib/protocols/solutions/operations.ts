@@ -1,5 +1,6 @@
 /** The operations of Maelstrom's transactions. */
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { stringifyJson } from "../../util/json.ts";
 import { type Body, show } from "../../core/rpc/message.ts";
 
 /**
@@ -31,7 +32,7 @@ export function readOperations<F extends string>(
   }
   for (const operation of txn) {
     if (isOperation(operation, writeType)) continue;
-    const actual = JSON.stringify(operation);
+    const actual = stringifyJson(operation);
     throw malformedRequestError(
       `an operation must be ["r", key, null] or ["${writeType}", key, value], got ${actual}`,
     );

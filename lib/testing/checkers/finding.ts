@@ -1,6 +1,7 @@
 /** Turns the problems that a checker found into findings. */
 import { canonical } from "../../util/canonical.ts";
 import { parseUnsafeInteger } from "../../util/exact_json.ts";
+import { parseJson } from "../../util/json.ts";
 import type { Facts, FindingKind } from "./facts.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
@@ -116,5 +117,5 @@ export function parseCanonical(text: string): unknown {
   if (bigint !== undefined) return bigint;
   // `JSON.parse` would reject "Infinity" and "NaN", so try `Number` first.
   const number = Number(text);
-  return String(number) === text ? number : JSON.parse(text);
+  return String(number) === text ? number : parseJson(text);
 }

@@ -6,6 +6,7 @@ import type { Entry, Member, Snapshot } from "../../protocols/raft/messages.ts";
 import type { PendingRead, Raft } from "../../protocols/raft/raft.ts";
 import { show } from "../../core/rpc/message.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
+import { stringifyJson } from "../../util/json.ts";
 
 /** The checks: the properties in figure 3 of the Raft paper, and three more. */
 export const PROPERTIES = [
@@ -451,7 +452,7 @@ export class RaftChecker {
   }
 
   #stringify(entry: Entry): string {
-    return getOrInsert(this.#jsonCache, entry, () => JSON.stringify(entry));
+    return getOrInsert(this.#jsonCache, entry, () => stringifyJson(entry));
   }
 
   #recordViolation(property: Property, text: string): void {

@@ -1,4 +1,5 @@
 /** A space-time diagram of a simulation, drawn from its trace. */
+import { parseJson } from "../../util/json.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
 import type { KnownEvent } from "../trace/known_event.ts";
 import { layOut } from "./layout.ts";
@@ -74,7 +75,7 @@ function draw(
   trace: Iterable<string>,
   options: DiagramOptions,
 ): NonEmpty<string> {
-  const events = Array.from(trace, (line): ParsedEvent => JSON.parse(line));
+  const events = Array.from(trace, (line): ParsedEvent => parseJson(line));
   // The completion of a client's operation is not drawn, and must not count
   // as an event of the chosen time span.
   const relevant = events.filter((event) => event.e !== "complete");

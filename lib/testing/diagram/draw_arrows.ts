@@ -2,6 +2,7 @@
  * Draws the messages of a diagram as arrows between lanes. Sizes are in px, unless
  * stated otherwise.
  */
+import { stringifyExact } from "../../util/exact_json.ts";
 import type { Arrow, Layout } from "./layout.ts";
 import { FAILED_COLOUR } from "./message_colours.ts";
 import {
@@ -138,7 +139,7 @@ function drawTooltip({ event, end, lossReason }: Arrow): string {
   let summary = `${sentMs} ms: message ${messageNumber} ${src} to ${dest}`;
   if (end === "lost") summary += `, lost: ${lossReason}`;
   if (end === "in-flight") summary += ", on its way";
-  return title(`${summary}\n${JSON.stringify(body)}`);
+  return title(`${summary}\n${stringifyExact(body)}`);
 }
 
 /** Draws a node's message to itself as a curve, without a label or a cross. */

@@ -2,6 +2,7 @@
 import { show } from "../../core/rpc/message.ts";
 import type { NodeOptions } from "../../core/node/node.ts";
 import { isObject } from "../../util/is_object.ts";
+import { parseJson, stringifyJson } from "../../util/json.ts";
 import type { Names } from "../unit/check_options.ts";
 import type { SimulationOptions } from "./options.ts";
 import type { BytesOptions } from "./cluster/bytes_options.ts";
@@ -166,7 +167,7 @@ export async function encodeLink(run: LinkedRun): Promise<string> {
     options["nodeOptions"] = pick(nodeOptions, LINKED_NODE_OPTIONS);
   }
   if (bytes) options["bytes"] = pick(bytes, LINKED_BYTES_OPTIONS);
-  const json = JSON.stringify({ ...pick(run, RUN_FIELDS), options });
+  const json = stringifyJson({ ...pick(run, RUN_FIELDS), options });
   const deflated = await transformBytes(
     new TextEncoder().encode(json),
     new CompressionStream("deflate"),
@@ -205,7 +206,7 @@ async function inflateJson(base64: string): Promise<unknown> {
       new DecompressionStream("deflate"),
       MAX_JSON_BYTES,
     );
-    return JSON.parse(
+    return parseJson(
       new TextDecoder("utf-8", { fatal: true }).decode(jsonBytes),
     );
   } catch (error) {

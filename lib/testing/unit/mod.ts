@@ -21,6 +21,7 @@
  */
 import { optionsOrEmpty } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
+import { stringifyJson } from "../../util/json.ts";
 import { MISTAKE_PREFIX } from "../../util/mistakes.ts";
 import { requireSync } from "../../util/require_sync.ts";
 import { warnIfAsync } from "../../util/warn_if_async.ts";
@@ -306,7 +307,7 @@ export class TestNode {
     const message = { ...delivery, dest };
     const problem = findShapeProblem(message);
     if (problem !== undefined) {
-      const json = JSON.stringify(delivery);
+      const json = stringifyJson(delivery);
       throw new TypeError(
         `Cannot deliver ${json}: ${problem}. Use a message such as { src: "c1", body: { type: "ping", msg_id: 1 } }, or a string for invalid input`,
       );
@@ -316,7 +317,7 @@ export class TestNode {
         `Cannot deliver a message to ${message.dest}: the node under test is ${nodeId}. Omit 'dest'`,
       );
     }
-    return JSON.stringify(message);
+    return stringifyJson(message);
   }
 
   /**
@@ -355,7 +356,7 @@ export class TestNode {
       `services["${dest}"].handle`,
     );
     if (reply === undefined) return;
-    this.#passToNode(JSON.stringify({
+    this.#passToNode(stringifyJson({
       src: dest,
       dest: src,
       body: { ...reply, in_reply_to: msg_id },

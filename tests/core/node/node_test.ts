@@ -16,6 +16,7 @@ import {
 import { VirtualClock } from "../../../lib/testing/unit/virtual_clock.ts";
 import { callbacks } from "../../../lib/protocols/solutions/callbacks.ts";
 import { byForm } from "../../support/form.ts";
+import { cycle } from "../../support/unsendable.ts";
 
 // deno-lint-ignore no-explicit-any
 type Json = any;
@@ -231,10 +232,8 @@ Deno.test("an RpcError thrown by a handler is sent as the reply; other errors be
 
 Deno.test("a reply that can't be serialized becomes error 13", () => {
   const { node, request } = setUp();
-  const cycle: Json = {};
-  cycle.cycle = cycle;
-  node.on("cycle", () => cycle);
-  node.on("bigint", () => ({ value: 1n }));
+  node.on("cycle", () => ({ value: cycle() }));
+  node.on("bigint", () => ({ value: 10n ** 1000n }));
   assertEquals(errorOf(request({ type: "cycle", msg_id: 1 }))[0], 13);
   assertEquals(errorOf(request({ type: "bigint", msg_id: 1 }))[0], 13);
   // Replies that were not sent used no message id.
@@ -557,7 +556,7 @@ Deno.test("`details` of an RpcError are sent in the error body, and read from a 
 Deno.test("an RpcError whose `details` can't be serialized is sent without them", () => {
   const { node, request, logged } = setUp();
   node.on("refuse", () => {
-    throw new RpcError(11, "busy", { details: { load: 1n } });
+    throw new RpcError(11, "busy", { details: { load: cycle() } });
   });
   assertEquals(errorOf(request({ type: "refuse", msg_id: 1 })), [11, "busy"]);
   assertStringIncludes(logged.at(-2)![1], "a reply failed: TypeError");

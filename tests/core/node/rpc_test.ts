@@ -5,6 +5,7 @@ import {
   assertStringIncludes,
   assertThrows,
 } from "@std/assert";
+import { cycle } from "../../support/unsendable.ts";
 import { RpcError } from "../../../lib/util/errors.ts";
 import {
   Node,
@@ -111,7 +112,7 @@ Deno.test("an RPC that can't be sent is not registered, and its message id is re
   const { controller, signal, count } = watchedSignal();
   for (let i = 0; i < 3000; i++) {
     assertThrows(
-      () => node.rpc("n2", { type: "x", big: 1n }, ignore, { signal }),
+      () => node.rpc("n2", { type: "x", value: cycle() }, ignore, { signal }),
       TypeError,
     );
   }

@@ -5,6 +5,7 @@ import {
   assertThrows,
 } from "@std/assert";
 import fc from "../../support/fast_check.ts";
+import { cycle } from "../../support/unsendable.ts";
 import { Node, type SendBody } from "../../../lib/mod.ts";
 import { VirtualClock } from "../../../lib/testing/unit/virtual_clock.ts";
 
@@ -150,7 +151,10 @@ Deno.test("an override may send an RPC of its own before it passes a request on"
 
 Deno.test("a request that can't be sent frees its id, as without an override", () => {
   const { node, clock } = setUp((send, dest, body) => send(dest, body));
-  assertThrows(() => node.rpc("n2", { type: "a", n: 1n }, () => {}), TypeError);
+  assertThrows(
+    () => node.rpc("n2", { type: "a", n: cycle() }, () => {}),
+    TypeError,
+  );
   assertEquals([node.pendingCount, clock.timers], [0, 0]);
   assertEquals(node.rpc("n2", { type: "b" }, () => {}), 0);
 });

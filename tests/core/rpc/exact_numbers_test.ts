@@ -1,15 +1,18 @@
 /** Each number keeps its value on the way through a node, or gets error 12. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { echo } from "../../../lib/mod.ts";
+import { decode, echo } from "../../../lib/mod.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 import fc from "../../support/fast_check.ts";
+import { jsonWithIntegers } from "../../support/json_with_integers.ts";
+
+function echoLine(json: string) {
+  return `{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":1,"echo":${json}}}`;
+}
 
 /** Returns the body of the reply to an echo of some JSON. */
 function echoOf(json: string) {
   const test = new TestNode(echo, { log() {} });
-  test.node.receive(
-    `{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":1,"echo":${json}}}`,
-  );
+  test.node.receive(echoLine(json));
   return test.sent()[0]!.body;
 }
 
@@ -23,12 +26,10 @@ function exactValue(literal: string): bigint {
 
 Deno.test("numbers: one that would come back changed gets error 12, wherever it stands", () => {
   const changed = [
-    ...["1541815603606036480", "9007199254740993", "9".repeat(400)],
     ...["9007199254740993.0", "1541815603606036480.0", "1.0000000000000001"],
     ...["1e400", "1E+400", "1e-400", "3e-324", "1.2345678e-320"],
     ...["0.12345678901234567890", "12345678.1234567891", "0.12345678901234567"],
     "0.1000000000000000055511151231257827",
-    `1${"0".repeat(23)}`, // it would come back as the float 1e+23
   ];
   for (const number of changed) {
     for (let spaces = 0; spaces < 17; spaces++) {
@@ -36,10 +37,44 @@ Deno.test("numbers: one that would come back changed gets error 12, wherever it 
       for (const json of [`${gap}-${number}`, `[123456789,${gap}${number}]`]) {
         const { code, text } = echoOf(json);
         assertEquals(code, 12, json);
-        assertStringIncludes(`${text}`, `the number ${number.slice(0, 40)} `);
+        assertStringIncludes(`${text}`, number.slice(0, 40));
       }
     }
   }
+});
+
+Deno.test("numbers: any JSON value comes back with the digits of its integers", async () => {
+  await fc.assert(
+    fc.property(jsonWithIntegers, ({ text, value }) => {
+      const test = new TestNode(echo);
+      const lines: string[] = [];
+      test.node.connect({ send: (line) => lines.push(line) });
+      test.node.receive(echoLine(text));
+      assertStringIncludes(lines[0]!, `"echo":${text},"in_reply_to"`);
+      assertEquals(echoOf(text)["echo"], value);
+    }),
+    { numRuns: 500 },
+  );
+});
+
+Deno.test("numbers: an integer may have 1,000 digits", () => {
+  for (const sign of ["", "-"]) {
+    const longest = sign + "9".repeat(1000);
+    assertEquals(echoOf(longest)["echo"], BigInt(longest));
+    for (const more of ["9", "9".repeat(5_000_000)]) {
+      const { code, text } = echoOf(`[12345678901234567891,${longest}${more}]`);
+      assertEquals(code, 12);
+      assertStringIncludes(`${text}`, "more than 1000 digits");
+    }
+  }
+});
+
+Deno.test("numbers: a message with a bigint loses its null ids too", () => {
+  const body = '{"type":"a","in_reply_to":null,"n":12345678901234567891}';
+  assertEquals(decode(`{"src":"a","dest":"b","body":${body}}`).body, {
+    type: "a",
+    n: 12345678901234567891n,
+  });
 });
 
 Deno.test("numbers: other spellings of a number are read, and so are strings", () => {
@@ -75,8 +110,9 @@ Deno.test("numbers: any literal comes back exactly, or as the float that it spel
   await fc.assert(
     fc.property(literal, (json) => {
       const { code, echo } = echoOf(json);
-      if (code === 12) return;
+      if (code === 12) return assert(/[.e]/.test(json));
       const value = exactValue(json);
+      if (typeof echo === "bigint") return assertEquals(`${echo}`, json);
       if (exactValue(JSON.stringify(echo)) === value) return;
       assert(/[.e]/.test(json) && /[.e]/.test(`${echo}`));
       const spellings = Array.from(

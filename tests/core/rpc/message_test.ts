@@ -291,7 +291,7 @@ Deno.test("decode reads every finite number that encode writes", async () => {
   );
 });
 
-Deno.test("decode accepts a large integer only if it keeps its digits", async () => {
+Deno.test("decode returns a large integer as a number only if that keeps its digits", async () => {
   await fc.assert(
     fc.property(largeInteger, (integer) => {
       const nearest = Number(integer);
@@ -299,7 +299,7 @@ Deno.test("decode accepts a large integer only if it keeps its digits", async ()
       assertEquals(decode(echoLine(written)).body["echo"], nearest);
       for (const other of [`${integer}`, `${BigInt(nearest)}`]) {
         if (other === written) continue;
-        assertThrows(() => decode(echoLine(other)), InvalidMessageError);
+        assertEquals(decode(echoLine(other)).body["echo"], BigInt(other));
       }
     }),
     { numRuns: 1000 },

@@ -6,7 +6,7 @@
 import { setImmediate } from "node:timers";
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { callbacks, type LogLevel, MAX_DEPTH, Node } from "../../../lib/mod.ts";
-import { findChangedNumber } from "../../../lib/core/rpc/exact_numbers.ts";
+import { findUnreadableNumber } from "../../../lib/core/rpc/exact_numbers.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { type Input, type Output, serve } from "../../../lib/core/stdio/mod.ts";
 import { linesOf, NodeProcess } from "../../support/node_process.ts";
@@ -292,7 +292,7 @@ class Oracle {
     if (
       this.#isMessage(message) && depthOf(text) <= MAX_DEPTH &&
       // `exact_numbers_test.ts` checks this rule.
-      findChangedNumber(text, message.body) === undefined
+      findUnreadableNumber(text) === undefined
     ) {
       counts.received++;
       if (message.body.in_reply_to === undefined) this.#request(message);

@@ -59,12 +59,18 @@ Deno.test("endpoint: a message that can't be sent gets a definite error", async 
 
 Deno.test("endpoint: a message must name the sender of its subject", async () => {
   const { client, received } = await opened();
-  const honest = ['{"src":"n2","a":1}', '{"a":1,"src":"n2"}', "not JSON"];
+  const honest = [
+    '{"src":"n2","a":1}',
+    '{"a":1,"src":"n2"}',
+    "not JSON",
+    '{"body":{"in_reply_to":1,"value":NaN},"src":"n2"}',
+  ];
   const forged = [
     '{"src":"n3","a":1}',
     '{"src":"n2","src":"n3"}',
     '{"src":"n2","\\u0073rc":"n3"}',
     "null",
+    '{"src":"n3","body":{"in_reply_to":1,"value":NaN}}',
   ];
   for (const line of [...honest, ...forged]) client.deliver("gyre.n1.n2", line);
   assertEquals(received, honest);

@@ -21,6 +21,7 @@ import { buildSuccessorJournal } from "../../../lib/protocols/raft/successor.ts"
 import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
 import { nextMacrotask } from "../../../lib/testing/unit/macrotask.ts";
 import { VirtualClock } from "../../../lib/testing/unit/virtual_clock.ts";
+import { stringifyJson } from "../../../lib/util/json.ts";
 import { Random } from "../../../lib/util/random.ts";
 
 const CLIENT = "c1";
@@ -85,7 +86,7 @@ class Process {
 /** A cluster with a client. */
 export class Cluster {
   /** All replies to the client, in the order of their arrival. */
-  readonly replies: { from: string; body: Body }[] = [];
+  readonly replies: { from: string; body: Body; line: string }[] = [];
   /** All requests of the client. Their `msg_id` is the index. */
   readonly history: HistoryEntry[] = [];
   /** Decides which messages the network loses. */
@@ -201,7 +202,7 @@ export class Cluster {
       final: false,
     });
     this.#deliver(
-      JSON.stringify({ src: CLIENT, dest: to, body: { ...body, msg_id } }),
+      stringifyJson({ src: CLIENT, dest: to, body: { ...body, msg_id } }),
     );
     return msg_id;
   }
@@ -216,8 +217,8 @@ export class Cluster {
     }
   }
 
-  #complete(from: string, body: Body): void {
-    this.replies.push({ from, body });
+  #complete(from: string, body: Body, line: string): void {
+    this.replies.push({ from, body, line });
     const entry = this.history[body.in_reply_to!]!;
     const { code } = body;
     if (code === 0 || code === 13) return; // it may have been applied
@@ -233,7 +234,7 @@ export class Cluster {
     const { src, dest, body } = JSON.parse(line);
     if (this.loses(body, dest)) return;
     const receive = () => {
-      if (dest === CLIENT) return this.#complete(src, body);
+      if (dest === CLIENT) return this.#complete(src, body, line);
       const process = this.#processes.get(dest);
       process?.run(() => process.node.receive(line));
     };

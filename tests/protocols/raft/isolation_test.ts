@@ -142,7 +142,7 @@ Deno.test("replica: a command or query that is not JSON gets the definite error 
   for (
     const [method, name] of [["command", "command"], ["read", "query"]] as const
   ) {
-    for (const value of [cycle, { amount: 1n }]) {
+    for (const value of [cycle, { amount: 10n ** 1000n }]) {
       const { error } = await cluster.outcomeOf(
         cluster.replicas.n1[method](value),
       );
@@ -157,7 +157,7 @@ Deno.test("replica: a command or query that is not JSON gets the definite error 
 Deno.test("replica: a result that is not JSON becomes error 13", async () => {
   const cluster = await Replicas.start(() => ({
     ...recordingMachine(),
-    apply: () => 1n,
+    apply: () => 10n ** 1000n,
   }));
   const { error } = await cluster.outcomeOf(cluster.replicas.n2.command(1));
   assert(error instanceof RpcError);
@@ -168,7 +168,7 @@ Deno.test("replica: a result that is not JSON becomes error 13", async () => {
 Deno.test("replica: a refusal keeps its details if they are JSON, and its code in any case", async () => {
   for (
     const [details, expected] of [[{ by: "ann" }, { by: "ann" }], [
-      { by: 1n },
+      { by: 10n ** 1000n },
       {},
     ]]
   ) {
@@ -187,7 +187,7 @@ Deno.test("replica: a refusal keeps its details if they are JSON, and its code i
         expected,
       ]);
     }
-    const isLogged = cluster.logs.some((text) => text.includes("BigInt"));
+    const isLogged = cluster.logs.some((text) => text.includes("bigint"));
     assertEquals(isLogged, typeof details?.by === "bigint");
   }
 });

@@ -2,6 +2,7 @@
  * Finds the messages that nodes keep sending while their cluster serves no request.
  * They prove no cause, but a refusal that never ends shows where to look.
  */
+import { stringifyExact } from "../../../util/exact_json.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { isJsonObject } from "../../../util/json_types.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
@@ -65,7 +66,7 @@ function listFlags({ body }: TracedMessage): RepeatedKind["flags"] {
 }
 
 function toKindKey(message: TracedMessage): string {
-  return JSON.stringify([message.body.type, listFlags(message)]);
+  return stringifyExact([message.body.type, listFlags(message)]);
 }
 
 /**

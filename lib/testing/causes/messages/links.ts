@@ -1,4 +1,5 @@
 /** The messages and faults of a trace, linked to each other. */
+import { parseJson } from "../../../util/json.ts";
 import { SERVICES } from "../../../core/node/services.ts";
 import type { DataKind } from "../../checkers/data_kind.ts";
 import { countRequests, type HistoryEntry } from "../../checkers/history.ts";
@@ -223,7 +224,7 @@ export class Links {
    */
   add(eventOrJson: string | TraceEvent): TracedMessage | undefined {
     const event: TraceEvent = typeof eventOrJson === "string"
-      ? JSON.parse(eventOrJson)
+      ? parseJson(eventOrJson)
       : eventOrJson;
     if (isEvent(event, "send")) return this.#addMessage(event);
     if (isEvent(event, "recv")) this.#addArrival(event);

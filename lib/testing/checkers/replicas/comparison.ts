@@ -10,6 +10,7 @@ import {
 import type { Result } from "../../../protocols/raft/sessions.ts";
 import { describeError } from "../../../util/describe_error.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
+import { parseJson, stringifyJson } from "../../../util/json.ts";
 import {
   findJsonDifference,
   isEqualInAnyOrder,
@@ -200,7 +201,7 @@ export class ReplicaComparison {
     replica.lastEntry = entry;
     const result = this.#applyAndCompareStates(replica, entry, logged, apply);
     this.record.addCommand(logged);
-    const sample = toSample(replica, JSON.stringify(result));
+    const sample = toSample(replica, stringifyJson(result));
     entry.result ??= sample;
     const call: Call = { method: "apply", logged };
     const disagreement = findDisagreement(call, entry.result, sample);
@@ -290,7 +291,7 @@ function toSample({ node, isRestored }: ObservedReplica, json: string): Sample {
 
 function ask(replica: ObservedReplica, { query }: Query): Sample {
   const result = machineOf(replica.node)?.read(query);
-  return toSample(replica, JSON.stringify(result));
+  return toSample(replica, stringifyJson(result));
 }
 
 /** After a snapshot, another order is left to the check `snapshots`, which can judge it. */
@@ -310,7 +311,7 @@ function findDisagreement(
 
 function parseResult({ json }: Sample): Result {
   // JSON omits a value that is `undefined`.
-  const result = JSON.parse(json);
+  const result = parseJson(json);
   return "code" in result ? result : { value: result.value };
 }
 
@@ -328,8 +329,8 @@ function findDifference(
   other: Sample,
 ): JsonDifference | undefined {
   if (one.json === other.json) return undefined;
-  const a: unknown = JSON.parse(one.json);
-  const b: unknown = JSON.parse(other.json);
+  const a: unknown = parseJson(one.json);
+  const b: unknown = parseJson(other.json);
   const mayBeReordered = one.isRestored || other.isRestored;
   if (mayBeReordered && isEqualInAnyOrder(a, b)) return undefined;
   return findJsonDifference(a, b);

@@ -2,6 +2,7 @@
 import type { LoggedCommand } from "../../../protocols/raft/inspection.ts";
 import type { Result } from "../../../protocols/raft/sessions.ts";
 import { describeError } from "../../../util/describe_error.ts";
+import { stringifyJson } from "../../../util/json.ts";
 import {
   findJsonDifference,
   type JsonDifference,
@@ -182,5 +183,5 @@ function describeDifference(
 
 /** Returns the start of a value's JSON. */
 export function describeValue(value: unknown): string {
-  return shorten(JSON.stringify(value) ?? "undefined", MAX_SHOWN_LENGTH);
+  return shorten(stringifyJson(value) ?? "undefined", MAX_SHOWN_LENGTH);
 }

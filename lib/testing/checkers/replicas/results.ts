@@ -1,5 +1,6 @@
 /** Compares the results of calls of a state machine. */
 import type { Result } from "../../../protocols/raft/sessions.ts";
+import { stringifyJson } from "../../../util/json.ts";
 import {
   findJsonDifference,
   mayBeReordered,
@@ -8,7 +9,7 @@ import {
 /** Whether two results are equal, apart from the order of fields and an error's text. */
 export function isSameResult(one: Result, other: Result): boolean {
   const [a, b] = [essence(one), essence(other)];
-  return JSON.stringify(a) === JSON.stringify(b) ||
+  return stringifyJson(a) === stringifyJson(b) ||
     findJsonDifference(a, b) === undefined;
 }
 

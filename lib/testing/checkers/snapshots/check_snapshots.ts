@@ -1,4 +1,5 @@
 /** The check that ends a simulation of nodes with a `Replica`. */
+import { parseJson } from "../../../util/json.ts";
 import type { Finding, Hint } from "../history.ts";
 import { isReordering } from "../replicas/results.ts";
 import { Experiment } from "./experiment.ts";
@@ -107,7 +108,7 @@ function startsAlike(
   const spareState = createMachine().readState();
   if (initialState === undefined) return true;
   if (!("value" in spareState)) return false;
-  if (isReordering(spareState, { value: JSON.parse(initialState) })) {
+  if (isReordering(spareState, { value: parseJson(initialState) })) {
     return true;
   }
   const firstCalls = calls.slice(0, FIRST_CALLS);

@@ -3,6 +3,7 @@
  * log, but not for a set, and only the workload's checker knows which it is.
  */
 import { isObject } from "../../../util/is_object.ts";
+import { parseJson, stringifyJson } from "../../../util/json.ts";
 import { mayBeReordered } from "../../../util/json_difference.ts";
 import type { Finding, HistoryEntry } from "../history.ts";
 
@@ -34,7 +35,7 @@ export class OrderJudge {
     const lists = findReorderedList(answer, reordered);
     if (lists === undefined) return false;
     this.#results ??= this.#history.map(({ result }) =>
-      JSON.stringify(result) ?? ""
+      stringifyJson(result) ?? ""
     );
     const [original, other] = lists;
     const index = this.#results.findLastIndex((json) =>
@@ -44,7 +45,7 @@ export class OrderJudge {
     const json = this.#results[index]?.replace(original, () => other);
     if (entry === undefined || json === undefined) return false;
     this.#checkCount++;
-    const changed = { ...entry, result: JSON.parse(json) };
+    const changed = { ...entry, result: parseJson(json) };
     return this.#fails(this.#history.with(index, changed)) &&
       !this.#fails(this.#history);
   }
@@ -63,7 +64,7 @@ function findReorderedList(
   const isReordered = areLists
     ? a.some((item, i) => !mayBeReordered(item, b[i]))
     : typeof a === "string" && a !== b;
-  if (isReordered) return [JSON.stringify(a), JSON.stringify(b)];
+  if (isReordered) return [stringifyJson(a), stringifyJson(b)];
   if (!areLists && !(isObject(a) && isObject(b))) return undefined;
   for (const [key, part] of Object.entries(a)) {
     const lists = findReorderedList(part, Reflect.get(b, key));

@@ -8,6 +8,7 @@ import {
 import type { Result } from "../../../protocols/raft/sessions.ts";
 import { describeError } from "../../../util/describe_error.ts";
 import { ErrorCode } from "../../../util/errors.ts";
+import { parseJson } from "../../../util/json.ts";
 import type { Call } from "./machine_record.ts";
 
 /** Creates and initializes a node. Calls `prepare` before the user's `setUp`. */
@@ -75,7 +76,7 @@ export class SpareMachine {
 
 /** Returns the machine's state in the data of a snapshot. */
 export function stateIn(snapshot: string): unknown {
-  return JSON.parse(snapshot).state;
+  return parseJson(snapshot).state;
 }
 
 function throwFailures(node: AnyNode): void {

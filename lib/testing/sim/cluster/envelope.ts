@@ -1,4 +1,5 @@
 /** Messages between the parts of a simulation. */
+import { parseJson, stringifyJson } from "../../../util/json.ts";
 import type { Message } from "../../../core/rpc/message.ts";
 
 /** The `number` of an envelope that has not been sent. */
@@ -34,12 +35,12 @@ export interface Envelope {
  * is not validated, so the envelope must not be garbled.
  */
 export function messageOf(envelope: Envelope): Message {
-  envelope.message ??= JSON.parse(envelope.line) as Message;
+  envelope.message ??= parseJson(envelope.line) as Message;
   return envelope.message;
 }
 
 /** Serializes a message into an unsent envelope. */
 export function toEnvelope(message: Message): Envelope {
   const { src, dest } = message;
-  return { src, dest, line: JSON.stringify(message), number: UNSENT, message };
+  return { src, dest, line: stringifyJson(message), number: UNSENT, message };
 }

@@ -1,6 +1,7 @@
 /** Validates the lines that a simulated node sends. */
 import type { Message } from "../../../core/rpc/message.ts";
 import { isObject } from "../../../util/is_object.ts";
+import { parseJson } from "../../../util/json.ts";
 import { type Envelope, UNSENT } from "./envelope.ts";
 
 /**
@@ -70,7 +71,7 @@ export class SentLineReader {
   #parse(line: string): Envelope | undefined {
     let message: unknown;
     try {
-      message = JSON.parse(line);
+      message = parseJson(line);
     } catch {
       return undefined;
     }

@@ -1,4 +1,5 @@
 /** The clients of a simulation, and the operations that they send. */
+import { stringifyJson } from "../../../util/json.ts";
 import type { Random } from "../../../util/random.ts";
 import { CLIENT_TIMEOUT_MS } from "../../../core/node/options.ts";
 import { canonical } from "../../../util/canonical.ts";
@@ -381,5 +382,5 @@ function formatCompletion(
 }
 
 function formatField(name: string, value: unknown): string {
-  return value === undefined ? "" : `,"${name}":${JSON.stringify(value)}`;
+  return value === undefined ? "" : `,"${name}":${stringifyJson(value)}`;
 }

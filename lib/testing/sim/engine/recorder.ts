@@ -1,4 +1,5 @@
 /** Records the events and violations of a simulation. */
+import { stringifyJson } from "../../../util/json.ts";
 import type { Facts } from "../../checkers/facts.ts";
 import type { Violation } from "../result.ts";
 import { Trace } from "../../trace/trace.ts";
@@ -61,7 +62,7 @@ export class Recorder {
 
   /** Records an event that has at least one field. */
   recordEvent(name: string, fields: object): void {
-    const withoutBraces = JSON.stringify(fields).slice(1, -1);
+    const withoutBraces = stringifyJson(fields).slice(1, -1);
     this.recordRawEvent(name, withoutBraces);
   }
 

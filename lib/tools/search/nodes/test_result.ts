@@ -1,6 +1,7 @@
 /**
  * Converts a simulation to the result of a test, which reports are made from.
  */
+import { parseJson, stringifyJson } from "../../../util/json.ts";
 import { findCheckedKind } from "../../../testing/checkers/checked_kind.ts";
 import type { DataKind } from "../../../testing/checkers/data_kind.ts";
 import type { Finding } from "../../../testing/checkers/history.ts";
@@ -58,7 +59,7 @@ export function toTestResult(
   trace: readonly string[],
 ): TestResult {
   const { outcome, history, counts, simulatedMs } = result;
-  const events: TraceEvent[] = trace.map((line) => JSON.parse(line));
+  const events: TraceEvent[] = trace.map((line) => parseJson(line));
   const failure = describeEarlyEnd(result);
   const findings = failure ? [] : collectFindings(result);
   const messages = collectMessages(events);
@@ -191,7 +192,7 @@ function collectMessages(events: readonly TraceEvent[]): SentMessage[] {
   for (const { t, e, m, src = "", dest = "", body, why } of events) {
     const us = Math.round(t * 1000);
     if (e === "send") {
-      const line = JSON.stringify({ src, dest, body });
+      const line = stringifyJson({ src, dest, body });
       messages.push({ sentUs: us, src, dest, line });
     }
     const message = m === undefined ? undefined : messages[m];

@@ -2,6 +2,7 @@
  * Finds endless retries in the trace of a running simulation: a node that keeps
  * repeating a request to a key-value store while a client waits for it.
  */
+import { parseJson } from "../../../util/json.ts";
 import { isClient, isStore } from "../../../testing/causes/messages/message.ts";
 import type { RetryLoop } from "../../../testing/causes/messages/retry_loop.ts";
 import type { Message } from "../../../core/rpc/message.ts";
@@ -36,7 +37,7 @@ export class TracedRetries {
   /** Processes a line of the trace, which is an event as JSON. */
   add(line: string): void {
     if (this.#isDisrupted || !RELEVANT.test(line)) return;
-    const event: TraceEvent = JSON.parse(line);
+    const event: TraceEvent = parseJson(line);
     this.#isDisrupted = isDisruption(event);
     const { e, t: sentMs, src, dest, body } = event;
     if (e !== "send" || src === undefined || dest === undefined || !body) {

@@ -294,7 +294,7 @@ Deno.test("replicas: a pass says which commands were not compared, and why", asy
   assertEquals(await gapsWith(() => "x".repeat(4_000_000)), [
     "pass: the states were not compared after 10 of 12 commands, as they are too large",
   ]);
-  assertEquals(await gapsWith(() => 1n), [
+  assertEquals(await gapsWith(() => NaN), [
     "pass: the states were not compared after 12 of 12 commands, as 'save' fails",
   ]);
 });

@@ -1,4 +1,5 @@
 /** Reads the fields of Raft's paper from a message, in any usual spelling. */
+import { stringifyExact } from "../../../../util/exact_json.ts";
 import { isObject } from "../../../../util/is_object.ts";
 import type { TracedMessage } from "../../messages/message.ts";
 import { isCollection } from "../../messages/relevance.ts";
@@ -87,7 +88,7 @@ export class FieldReader {
         continue;
       }
       if (EXTRA_ROLES.has(role)) fields.extras.push([name, value]);
-      if (role === "tag") fields.tags.push(JSON.stringify(value));
+      if (role === "tag") fields.tags.push(stringifyExact(value));
       else if (role === "other") fields.others.set(plain, value);
       else if (role !== "id") fields.known[role] = value;
     }

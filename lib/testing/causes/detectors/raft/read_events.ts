@@ -1,4 +1,5 @@
 /** Reads the messages of a run into Raft's events, if they are Raft's. */
+import { stringifyExact } from "../../../../util/exact_json.ts";
 import { isObject } from "../../../../util/is_object.ts";
 import { isBetweenNodes } from "../../messages/message.ts";
 import { isCollection } from "../../messages/relevance.ts";
@@ -51,7 +52,7 @@ function hasPlainMembers(kinds: MessageKinds, table: MessageTable): boolean {
   if (append.length === 0) return false;
   const requests = [...voteRequest, ...append];
   const groups = new Set(
-    requests.map(({ known }) => JSON.stringify(known.group)),
+    requests.map(({ known }) => stringifyExact(known.group)),
   );
   const isRelayed = ({ known: { leader }, message }: ReadMessage) =>
     typeof leader === "string" && leader !== message.src &&

@@ -3,6 +3,7 @@
  * binds nobody, and only some type or flag tells the two apart. Its name could
  * be anything, so this module goes by the order of the messages.
  */
+import { stringifyExact } from "../../../../util/exact_json.ts";
 import { getOrInsert } from "../../../../util/get_or_insert.ts";
 import { groupBy } from "../../../../util/group_by.ts";
 import {
@@ -90,13 +91,13 @@ function splitIntoRounds(messages: readonly ReadMessage[]): ReadMessage[][] {
     );
   const valuesByName = new Map<string, Set<string>>();
   for (const [name, value] of messages.flatMap(flagsOf)) {
-    getOrInsert(valuesByName, name, () => new Set()).add(JSON.stringify(value));
+    getOrInsert(valuesByName, name, () => new Set()).add(stringifyExact(value));
   }
   const isFlag = (name: string) =>
     (valuesByName.get(name)?.size ?? 0) <= MAX_ROUNDS;
   const rounds = groupBy(messages, (read) => {
     const flags = flagsOf(read).map(([name, value]) =>
-      isFlag(name) ? `${name}=${JSON.stringify(value)}` : name
+      isFlag(name) ? `${name}=${stringifyExact(value)}` : name
     );
     return [typeOf(read), ...flags.sort()].join(" ");
   });
