@@ -39,6 +39,7 @@ Deno.test("secrets: punctuation and white space don't matter, but letters do", (
     "(t.o k\nen_1)": "(#)",
     "C:\\token1\\a": "C:\\#\\a",
     "a\\tto\\x27ken\\u0031\\n": "a\\t#\\n",
+    "t\\ao\\bk\\fe\\rn\\v1": "#",
     "to-ken2 to-xken1": "to-ken2 to-xken1",
   });
 });

@@ -34,6 +34,7 @@ Deno.test("shorten: wherever it cuts, a secret is whole or hidden", () => {
     }
   }
   assertEquals(excerpt(text, 1, 9), "b QWZXJK");
+  assertEquals(excerpt(text, 1, 3), "b ");
   assertEquals(excerpt(text, 1, 8), "b [hidden]");
   assertEquals(excerpt(text, 10, 18), "[hidden] cd");
   assertEquals(excerpt(text, 4, 6), "[hidden]");

@@ -22,6 +22,7 @@ import {
   withStore,
 } from "../../tools/report/terminal/command_result.ts";
 import { onAbort } from "../../util/on_abort.ts";
+import { registerSecrets } from "../../util/shorten.ts";
 import type { RunContext, TaskResult } from "../challenges/command.ts";
 import { computer } from "../shared/computer.ts";
 import { describeRepeat, withSeed } from "../suggestions/same_command.ts";
@@ -48,6 +49,8 @@ export async function runExperiment(
   context: RunContext,
   find: typeof findLeaks = findLeaks,
 ): Promise<TaskResult<ExperimentSettings>> {
+  // A row of a table runs in another thread.
+  registerSecrets(experiment.invocation.env);
   const load = createLoad(experiment.test);
   const result = await measure(experiment, load, context, find);
   const outcome = await judgeAndStore(experiment, load, result, context);

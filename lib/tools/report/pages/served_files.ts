@@ -95,8 +95,21 @@ function hideInPage(html: string, hider: Hider): string {
   return mapTexts(`>${html}`, (texts) => hider.hideAcross(texts)).slice(1)
     .replace(RECORDING, (data) => {
       const json = gunzipSync(Buffer.from(data, "base64")).toString();
-      return compressRecording(hideInRecording(JSON.parse(json), hider));
+      return compressRecording(hideInStoredRecording(json, hider));
     });
+}
+
+/** The players of early versions have other formats, which keep their messages in strings. */
+function hideInStoredRecording(json: string, hider: Hider): object {
+  const recording = JSON.parse(json);
+  if (recording.messages && recording.logs) {
+    return hideInRecording(recording, hider);
+  }
+  const hidden = JSON.parse(
+    json,
+    (_, value) => typeof value === "string" ? hideInJson(value, hider) : value,
+  );
+  return { ...hidden, faults: recording.faults };
 }
 
 /** Transforms bytes as text. Bytes that are no valid UTF-8 survive unless the text changes. */

@@ -143,3 +143,23 @@ posixTest(
     );
   },
 );
+
+posixTest(
+  "the player of an early version is served without its secrets",
+  () => {
+    const recording = (echo: string) => ({
+      trace: [JSON.stringify({ e: "send", body: { echo } })],
+      faults: [{ kind: "partition" }],
+    });
+    const data = compressRecording(recording("sesame"));
+    const store = folderWith({
+      ...ENV,
+      "run/index.html":
+        `<script type="text/plain" id="recording">${data}</script>`,
+    });
+    assertEquals(
+      JSON.parse(recordingIn(served(store, "/run").body)),
+      recording("[hidden]"),
+    );
+  },
+);

@@ -41,6 +41,14 @@ Deno.test("secrets in JSON: Gyre's field names, figures and verdicts stay, but n
   });
 });
 
+Deno.test("secrets in JSON: the fields that the manual promises to scripts never change", () => {
+  const names = ["verdict", "grade", "outcome", "status", "check", "kind"];
+  for (const name of names) {
+    const json = JSON.stringify({ run: { [name]: "unknown" } });
+    assertEquals(hideInJson(json, hiderOf("unknown")), json);
+  }
+});
+
 Deno.test("secrets in JSON: a value that is JSON itself is hidden after a node has parsed it", () => {
   const value = '{"id":"bob","pin":1234}';
   assertEquals(
