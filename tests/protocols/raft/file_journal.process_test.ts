@@ -64,7 +64,7 @@ journalTest(
   "file journal: `setAside` logs the cluster and the last entry of each format",
   () => {
     const dir = Deno.makeTempDirSync();
-    for (const format of [1, 2, 3, 4]) {
+    for (const format of [1, 2, 3, 4, 5]) {
       const clusters = new Set(["n1", "n2", "n3"].map((id) => {
         const recorded = `journals/format-${format}/${id}`;
         Deno.copyFileSync(new URL(recorded, import.meta.url), `${dir}/${id}`);

@@ -5,6 +5,7 @@ import { summarizeJournal } from "../../../lib/protocols/raft/journal_contents.t
 import { FORMAT } from "../../../lib/protocols/raft/journal_lines.ts";
 import { linKv } from "../../../lib/mod.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
+import { parseJson } from "../../../lib/util/json.ts";
 import { journalTest } from "./locking.ts";
 import { Cluster, NODE_IDS } from "./journals/cluster.ts";
 
@@ -23,13 +24,13 @@ function copyJournals(format: string): string {
 }
 
 // Commits fc372aa, a57a86f and 2b1b3ab wrote the first three.
-for (const version of [1, 2, 3, 4]) {
+for (const version of [1, 2, 3, 4, 5]) {
   const format = `format-${version}`;
   journalTest(
     `journals of ${format}: all acknowledged writes can be read, and new ones are accepted`,
     async () => {
       const directory = copyJournals(format);
-      const acknowledged: Record<string, number> = JSON.parse(
+      const acknowledged: Record<string, number | bigint> = parseJson(
         Deno.readTextFileSync(
           new URL(`${format}/acknowledged.json`, recorded),
         ),

@@ -1,8 +1,10 @@
 /** A journal that has lost its end never gives an old value. */
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { fileURLToPath } from "node:url";
 import { FileJournal } from "../../../lib/protocols/raft/file_journal.ts";
+import { openJournalCopy } from "../../../lib/protocols/raft/journal_contents.ts";
 import fc from "../../support/fast_check.ts";
-import { byForm } from "../../support/form.ts";
+import { byForm, everyNth } from "../../support/form.ts";
 import { temporaryFolder } from "../../support/permissions.ts";
 import { Cluster, NODE_IDS } from "./journals/cluster.ts";
 import { readFiles, withZeros, writeFiles } from "./journals/files.ts";
@@ -10,6 +12,7 @@ import { journalTest } from "./locking.ts";
 
 const folder = temporaryFolder();
 const DAMAGED = "the journal is damaged";
+const LINE_BREAK = 10;
 const READ = { type: "read", key: "x" };
 /** Long enough for an election, and for a request to fail without one. */
 const PATIENCE_MS = 2500;
@@ -69,7 +72,7 @@ async function stoppedNode(): Promise<Counter> {
 
 /** Returns the offset of the last `count` lines. */
 function startOfLastLines(bytes: Uint8Array, count: number): number {
-  const breaks = [...bytes.keys()].filter((at) => bytes[at] === 10);
+  const breaks = [...bytes.keys()].filter((at) => bytes[at] === LINE_BREAK);
   return breaks.at(-count - 1)! + 1;
 }
 
@@ -186,7 +189,59 @@ for (const [way, leave] of Object.entries(WAYS_TO_LEAVE)) {
       assertThrows(() => new FileJournal(path).read(), Error, DAMAGED);
     },
   );
+
+  journalTest(
+    `the note of a journal that was ${way} doesn't count for a new one with the same first line`,
+    () => {
+      const path = `${Deno.makeTempDirSync({ dir: folder })}/n1`;
+      const old = new FileJournal(path);
+      old.replace("first");
+      old.append("1");
+      leave(path);
+      new FileJournal(path).replace("first");
+      assertEquals(new FileJournal(path).read(), ["first"]);
+    },
+  );
 }
+
+journalTest(
+  "a recorded journal is damaged wherever it is cut, or ends in zeros",
+  () => {
+    const recorded = new URL("journals/format-5", import.meta.url);
+    const { n1: whole, ...others } = readFiles(fileURLToPath(recorded));
+    const directory = Deno.makeTempDirSync({ dir: folder });
+    writeFiles(directory, others);
+    const open = (n1: Uint8Array) => {
+      writeFiles(directory, { n1 });
+      try {
+        const lines = new FileJournal(`${directory}/n1`).read();
+        return openJournalCopy(lines, "n1", NODE_IDS);
+      } finally {
+        Deno.removeSync(`${directory}/n1`);
+      }
+    };
+    open(whole!);
+    const isNearLineBreak = (at: number) =>
+      whole!.subarray(Math.max(0, at - 1), at + 2).includes(LINE_BREAK);
+    const offsets = [...whole!.keys()];
+    for (
+      const at of [...everyNth(20, offsets), ...offsets.filter(isNearLineBreak)]
+    ) {
+      assertThrows(
+        () => open(whole!.slice(0, at)),
+        Error,
+        DAMAGED,
+        `cut at ${at}`,
+      );
+      assertThrows(
+        () => open(withZeros(whole!, at)),
+        Error,
+        DAMAGED,
+        `zeros at ${at}`,
+      );
+    }
+  },
+);
 
 journalTest(
   "after any cut or any run of zeros in one journal of a stopped cluster, no node gives an old value",

@@ -4,6 +4,7 @@ import { type Body, linKv, Node, type SendBody } from "../../../../lib/mod.ts";
 import { raftOf } from "../../../../lib/protocols/raft/inspection.ts";
 import { nextMacrotask } from "../../../../lib/testing/unit/macrotask.ts";
 import { VirtualClock } from "../../../../lib/testing/unit/virtual_clock.ts";
+import { parseJson, stringifyJson } from "../../../../lib/util/json.ts";
 
 export const NODE_IDS = ["n1", "n2", "n3"];
 const LATENCY_MS = 1;
@@ -93,7 +94,7 @@ export class Cluster {
       const reply = await this.askOnce(id, body);
       if (reply["code"] !== 0 && reply["code"] !== 11) return reply;
     }
-    throw new Error(`${id} does not answer ${JSON.stringify(body)}`);
+    throw new Error(`${id} does not answer ${stringifyJson(body)}`);
   }
 
   /** Sends a request, and returns the reply. */
@@ -123,7 +124,7 @@ export class Cluster {
   }
 
   #deliver(from: Node, line: string): void {
-    const { src, dest, body } = JSON.parse(line);
+    const { src, dest, body } = parseJson(line);
     if (this.#nodes.get(src) !== from) return; // killed
     if (dest === "c1") this.#replies.set(body.in_reply_to, body);
     this.#clock.setTimer(
@@ -133,6 +134,6 @@ export class Cluster {
   }
 
   #envelope(src: string, dest: string, body: SendBody): string {
-    return JSON.stringify({ id: this.#messageId++, src, dest, body });
+    return stringifyJson({ id: this.#messageId++, src, dest, body });
   }
 }

@@ -3,21 +3,24 @@
  * configurations, and its acknowledged writes (`acknowledged.json`). Run it
  * for each new format of the journal, from a checkout that writes that format:
  *
- * deno run -A tests/protocols/raft/journals/record.ts tests/protocols/raft/journals/format-1
+ * deno run -A tests/protocols/raft/journals/record.ts tests/protocols/raft/journals/format-5
  */
+import { stringifyJson } from "../../../../lib/util/json.ts";
 import { Cluster, NODE_IDS } from "./cluster.ts";
 
 const [directory] = Deno.args;
 if (directory === undefined) throw new Error("usage: record.ts DIRECTORY");
 Deno.mkdirSync(directory, { recursive: true });
-const acknowledged: Record<string, number> = {};
+const acknowledged: Record<string, number | bigint> = {};
 let count = 0;
 
 /** Writes through the given nodes in turn. */
 async function write(cluster: Cluster, writes: number, ...ids: string[]) {
   for (let i = 0; i < writes; i++) {
     const id = ids[i % ids.length]!;
-    const [key, value] = [`key ${count % 17}`, count++];
+    const key = `key ${count % 17}`;
+    const value = count % 2 === 0 ? count : 2n ** 64n + BigInt(count);
+    count++;
     const { type } = await cluster.ask(id, { type: "write", key, value });
     if (type !== "write_ok") throw new Error(`${id} replied ${type}`);
     acknowledged[key] = value;
@@ -32,7 +35,7 @@ async function replaceJournal(id: string) {
   await cluster.advance(2000);
 }
 
-const cluster = new Cluster(directory, 0, !/format-[12]$/.test(directory));
+const cluster = new Cluster(directory, 0, true);
 cluster.start(...NODE_IDS);
 await write(cluster, 50, ...NODE_IDS);
 cluster.kill("n1"); // which leads
@@ -60,5 +63,5 @@ cluster.kill(...NODE_IDS);
 for (const id of NODE_IDS) Deno.removeSync(`${directory}/${id}.lock`);
 Deno.writeTextFileSync(
   `${directory}/acknowledged.json`,
-  JSON.stringify(acknowledged, null, 2) + "\n",
+  stringifyJson(acknowledged) + "\n",
 );
