@@ -1,6 +1,7 @@
 /** The values of `--env` in the runs that the commands store. */
 import {
   existsSync,
+  readdirSync,
   readFileSync,
   rmSync,
   statSync,
@@ -127,7 +128,7 @@ posixTest(
 );
 
 posixTest(
-  "only the owner can enter a run that has variables, whatever its files contain",
+  "only the owner can read a run that has variables, whatever its files contain",
   async () => {
     const modeOf = (folder: string, name = "") =>
       statSync(join(latestRun(folder), name)).mode & 0o777;
@@ -135,13 +136,15 @@ posixTest(
     for (
       const folder of [await storeTest(flags, ECHO), await storeLeaks(flags)]
     ) {
-      assertEquals([modeOf(folder), modeOf(folder, "env.json")], [
-        0o700,
-        0o600,
-      ]);
+      const files = readdirSync(latestRun(folder), { recursive: true })
+        .map(String)
+        .filter((name) => statSync(join(latestRun(folder), name)).isFile());
+      const modes = new Set(files.map((name) => modeOf(folder, name)));
+      assertEquals([modeOf(folder), ...modes], [0o700, 0o600]);
     }
     const plain = await storeTest([], ECHO);
     assertEquals(modeOf(plain), modeOf(plain, "node-logs"));
+    assertEquals(modeOf(plain, "index.html"), modeOf(plain) & 0o666);
     assert(!existsSync(join(latestRun(plain), "env.json")));
   },
 );

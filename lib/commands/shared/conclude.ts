@@ -15,6 +15,7 @@ import {
 import type { FoundLines } from "../../tools/diagnosis/story/create_story.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import { REPEAT_FILE } from "../../tools/report/store/messages_file.ts";
+import { restrictFiles } from "../../tools/report/secrets/env_file.ts";
 import { withoutCommandValues } from "../../tools/report/secrets/shared_result.ts";
 import {
   type Conclusion,
@@ -153,6 +154,7 @@ async function storeRun(
   const nextSteps = hasFailed ? suggestSteps(run, json, path) : undefined;
   await saveRun(path, run, toConclusion(run, json, nextSteps, path));
   const files = result.files && saveNodeFiles(path, result.files);
+  restrictFiles(path, run.invocation.env);
   const directory = relative(".", isRow ? path : shown());
   return { path, directory, files, nextSteps };
 }

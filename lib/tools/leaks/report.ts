@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringifyExact } from "../../util/exact_json.ts";
+import { restrictFiles } from "../report/secrets/env_file.ts";
 import { markFinished } from "../report/store/running.ts";
 import { isLineSample, type LineSample } from "./by_line/samples.ts";
 import { type EndedExperiment, leaksPage } from "./page.ts";
@@ -26,6 +27,7 @@ export async function saveLeaks(
   write(`node-logs/${options.nodeIds[0]}.log`, result.log);
   if (result.library) write(FIX_FILE, [result.library.details]);
   write("index.html", [await leaksPage(run)]);
+  restrictFiles(directory, run.invocation.env);
 }
 
 /**

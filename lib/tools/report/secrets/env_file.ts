@@ -3,6 +3,7 @@ import {
   chmodSync,
   closeSync,
   openSync,
+  readdirSync,
   readFileSync,
   writeFileSync,
 } from "node:fs";
@@ -25,8 +26,7 @@ const PRIVATE_DIRECTORY = 0o700;
  */
 export function storeVariables(directory: string, env: Variables): void {
   if (Object.keys(env).length === 0) return;
-  // Some file systems have no modes, and must still be able to store a run.
-  orElse(() => chmodSync(directory, PRIVATE_DIRECTORY), undefined);
+  setMode(directory, PRIVATE_DIRECTORY);
   const text = `${JSON.stringify(env, undefined, 2)}\n`;
   // Deno's `writeFileSync` would create the file first, and set its mode later.
   const file = openSync(join(directory, ENV_FILE), "wx", PRIVATE_FILE);
@@ -56,4 +56,20 @@ export function withoutValues<Program extends Pick<NodeCommand, "env">>(
   if (!program.env) return program;
   const hidden = Object.keys(program.env).map((name) => [name, HIDDEN]);
   return { ...program, env: Object.fromEntries(hidden) };
+}
+
+/** Makes all files of a run with variables private, so that a copy of one is private too. */
+export function restrictFiles(directory: string, env: Variables = {}): void {
+  if (Object.keys(env).length === 0) return;
+  const options = { recursive: true, withFileTypes: true } as const;
+  for (const entry of readdirSync(directory, options)) {
+    if (entry.isFile()) {
+      setMode(join(entry.parentPath, entry.name), PRIVATE_FILE);
+    }
+  }
+}
+
+function setMode(path: string, mode: number): void {
+  // Some file systems have no modes, and must still be able to store a run.
+  orElse(() => chmodSync(path, mode), undefined);
 }

@@ -21,6 +21,7 @@ import type { TestResult } from "../../runner/result.ts";
 import type { Invocation } from "../invocation.ts";
 import type { Report } from "../pages/first_screen.ts";
 import { reportPage } from "../pages/report_page.ts";
+import { restrictFiles } from "../secrets/env_file.ts";
 import { createHider } from "../secrets/hider.ts";
 import {
   hideInTimeline,
@@ -123,6 +124,7 @@ export async function saveLines(
     writeResults(draft, results, run.result.history);
     writeMessagesWithStacks(draft, run, results, repeatLines);
     writeFileSync(join(draft, "index.html"), page);
+    restrictFiles(draft, run.invocation.env);
     for (const name of readdirSync(draft)) {
       renameSync(join(draft, name), join(directory, name));
     }
