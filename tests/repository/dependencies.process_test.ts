@@ -315,6 +315,7 @@ test("only a few files use Deno, and only a few of the library use node:fs or no
   assertEquals(touching(/\bDeno[.;]/).sort(), [
     "commands/deno_host.ts",
     "core/stdio/deno.ts",
+    "core/stdio/deno_pipes.ts",
     "protocols/raft/file_lock.ts",
     "tools/process/assets.ts",
     "tools/process/native/glibc.ts",
