@@ -4,8 +4,7 @@
  */
 import { parseConverting, stringifyConverting } from "./json.ts";
 import { orElse } from "./or_else.ts";
-import { SOURCE_JSON } from "./source_json.ts";
-import { WholeFloat } from "./whole_float.ts";
+import { VerbatimNumber, WholeFloat } from "./whole_float.ts";
 
 // Every unsafe integer and whole float matches one of these two patterns. Testing
 // them one after the other is faster than a combined pattern. The smallest
@@ -69,7 +68,7 @@ export function parseExact(
 
 /**
  * Parses JSON so that {@linkcode stringifyExact} writes its numbers as they were
- * typed. A number that JavaScript would write differently becomes raw JSON.
+ * typed. A number that JavaScript would write differently becomes a {@linkcode VerbatimNumber}.
  *
  * @param mayRespell Whether such a number may stay a number, as 1.50 may become 1.5.
  * @throws {SyntaxError} The text is not JSON.
@@ -80,7 +79,7 @@ export function parseVerbatim(
 ): unknown {
   return parseConverting(text, (literal) => {
     const isKept = String(Number(literal)) === literal || mayRespell(literal);
-    return isKept ? undefined : SOURCE_JSON.rawJSON(literal);
+    return isKept ? undefined : new VerbatimNumber(literal);
   });
 }
 

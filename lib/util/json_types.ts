@@ -4,8 +4,7 @@
  * would give the wrong answer.
  */
 import { isObject } from "./is_object.ts";
-import { isRawJson } from "./source_json.ts";
-import { WholeFloat } from "./whole_float.ts";
+import { VerbatimNumber, WholeFloat } from "./whole_float.ts";
 
 export function isJsonNumber(
   value: unknown,
@@ -16,5 +15,5 @@ export function isJsonNumber(
 
 export function isJsonObject(value: unknown): value is Record<string, unknown> {
   return isObject(value) &&
-    !(value instanceof WholeFloat || isRawJson(value));
+    !(value instanceof WholeFloat || value instanceof VerbatimNumber);
 }

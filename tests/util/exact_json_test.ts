@@ -1,8 +1,10 @@
 import { assertEquals, assertThrows } from "@std/assert";
+import { copyData } from "../../lib/util/copy_data.ts";
 import {
   firstObject,
   parseExact,
   parsesExactly,
+  parseVerbatim,
   stringifyExact,
   tryParseExact,
 } from "../../lib/util/exact_json.ts";
@@ -17,6 +19,11 @@ Deno.test("parseExact and stringifyExact keep all digits of large integers", () 
     c: '9223372036854775807 "1234567890123456789"',
   });
   assertEquals(stringifyExact(value), text);
+});
+
+Deno.test("parseVerbatim: numbers keep their spelling, also in a copy", () => {
+  const text = '{"a":[1e400,1.50,-0,9007199254740993,2]}';
+  assertEquals(stringifyExact(copyData(parseVerbatim(text))), text);
 });
 
 Deno.test("parseExact rejects text that is not JSON", () => {
