@@ -27,7 +27,9 @@ export class WaitingStreams implements Input, Output {
   #blocking: Promise<void> | undefined;
 
   constructor() {
-    sleepWithoutTimer(START_MS).then(() => this.makeBlocking());
+    sleepWithoutTimer(START_MS).then(() => {
+      if (!isInVirtualTime()) this.makeBlocking();
+    });
   }
 
   /**
@@ -70,6 +72,16 @@ async function setBlocking(): Promise<void> {
       // The descriptor is a file, for which there is nothing to wait.
     }
   }
+}
+
+/**
+ * In `gyre sim`, a process uses no CPU time, and its pipes block. Loading a module for
+ * each node would make a search a fifth slower.
+ */
+function isInVirtualTime(): boolean {
+  const deno = Deno as { cpuUsage?(): { user: number; system: number } };
+  const usage = deno.cpuUsage?.();
+  return usage?.user === 0 && usage.system === 0;
 }
 
 /** A process's first timer takes 10 ms to set up, which would delay the first reply. */
