@@ -4,6 +4,7 @@
  */
 import { type Identity, INIT_TIMEOUT_MS } from "./init.ts";
 import type { LogFacts } from "./log_facts.ts";
+import type { NodeLog } from "./node_log.ts";
 import type { NodeOptions } from "./options.ts";
 import type { RpcSender } from "./rpc_sender.ts";
 import type { Rpcs } from "./rpcs.ts";
@@ -21,6 +22,7 @@ export interface RpcParts {
 interface Parts extends RpcParts {
   identity: Identity;
   sender: Sender;
+  log: NodeLog;
   /** The functions to call when the node has closed. */
   cleanUps: (() => void)[];
   /** Returns the number of valid messages received. */
@@ -185,4 +187,9 @@ export function avoidOldIdsAfterRestart(node: NodeHooks): void {
  */
 export function onClosed(node: NodeHooks, cleanUp: () => void): void {
   partsByNode.get(node)?.cleanUps.push(cleanUp);
+}
+
+/** Writes a warning to a node's log. Like {@linkcode onClosed}, it ignores a node from another copy. */
+export function logWarning(node: NodeHooks, text: string): void {
+  partsByNode.get(node)?.log.write("warn", text);
 }

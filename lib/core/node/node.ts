@@ -177,6 +177,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       options,
       identity,
       sender,
+      log,
       rpcSender,
       rpcs: this.#rpcs,
       cleanUps: this.#cleanUps,

@@ -1,6 +1,6 @@
 /** Connects a node's Raft to the node's journal. */
 import { describeError } from "../../util/describe_error.ts";
-import { onClosed } from "../../core/node/hooks.ts";
+import { logWarning, onClosed } from "../../core/node/hooks.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 import { claimJournal } from "./claim_journal.ts";
 import { logFailure, maybeApplied } from "./errors.ts";
@@ -173,7 +173,7 @@ export class JournaledRaft {
     const storage = this.#useJournal(() => {
       if (this.#journal === undefined) {
         this.#journal = openJournal(journal, this.#node);
-        this.#journal.logTo((text) => logFailure(this.#node, new Error(text)));
+        this.#journal.logTo((text) => logWarning(this.#node, text));
       }
       const usable = claimJournal(this.#journal, this.#node);
       return new RaftStorage(usable, id, founders, nodeIds, isInTest);
