@@ -6,10 +6,7 @@ import { findNumber, hasLongNumber, MIN_UNSAFE_DIGITS } from "./json_scan.ts";
 import { parseLargeJson, stringifyDeepJson } from "./large_json.ts";
 import { SOURCE_JSON } from "./source_json.ts";
 
-/**
- * The maximum number of digits of a bigint, whose conversion takes more than linear
- * time. Jackson, which reads Maelstrom's JSON, has the same limit.
- */
+/** The maximum number of digits of a bigint, whose conversion takes more than linear time. */
 export const MAX_INTEGER_DIGITS = 1000;
 const LEAST_REFUSED_INTEGER = 10n ** BigInt(MAX_INTEGER_DIGITS);
 
