@@ -4,6 +4,7 @@
  * are decoded first.
  */
 import { getOrInsert } from "./get_or_insert.ts";
+import { orElse } from "./or_else.ts";
 
 /** The placeholder that replaces a secret. */
 export const HIDDEN = "[hidden]";
@@ -59,6 +60,12 @@ export class Hider {
 
   /** Adds a secret. Its value must not be empty. */
   add({ name, value }: Secret): void {
+    for (const part of [value, ...listPasswordForms(value)]) {
+      this.#addValue(name, part);
+    }
+  }
+
+  #addValue(name: string, value: string): void {
     const isShort = value.length < MIN_LENGTH;
     for (const reading of listReadings(value)) {
       if (isShort) this.#assignments.set(`${name}=${reading}`, reading);
@@ -145,6 +152,13 @@ export class Hider {
     }
     return ranges;
   };
+}
+
+/** Returns the password of a URL, encoded and decoded. A node may parse the URL, and print only that. */
+function listPasswordForms(value: string): string[] {
+  const password = URL.parse(value)?.password;
+  if (!password) return [];
+  return [password, orElse(() => decodeURIComponent(password), password)];
 }
 
 /** Returns a value as it is, as it reads with its escapes decoded, and as it reads if a node escapes each byte. */

@@ -44,6 +44,16 @@ Deno.test("secrets: punctuation and white space don't matter, but letters do", (
   });
 });
 
+Deno.test("secrets: the password of a URL is hidden by itself, but its other parts are not", () => {
+  assertHides(
+    hiderOf("postgres://app:p%40ss-W0rd@db/prod", "x://a:50%off1@b"),
+    {
+      "postgres refused p@ss-W0rd for app": "postgres refused # for app",
+      "p%40ss-W0rd, 50%off1": "#, #",
+    },
+  );
+});
+
 Deno.test("secrets: a value is hidden with its own punctuation, even if it has few letters", () => {
   assertHides(
     hiderOf("sesame!?", 'p@$"w!', "./data", 'a"b\\cd', "\\".repeat(6)),
