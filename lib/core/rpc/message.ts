@@ -254,7 +254,9 @@ export function findShapeProblem(message: unknown): string | undefined {
 
 function findIdProblem(key: string, id: unknown): string | undefined {
   if (id === undefined || id === null || isMsgId(id)) return undefined;
-  return `'body.${key}' is not a non-negative integer below 2^53: ${show(id)}`;
+  const mayBeRounded = Number.isInteger(id) && Math.abs(Number(id)) > 2 ** 53;
+  const shown = mayBeRounded ? `about ${id}` : show(id);
+  return `'body.${key}' is not a non-negative integer below 2^53: ${shown}`;
 }
 
 /**

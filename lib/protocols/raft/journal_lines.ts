@@ -94,5 +94,5 @@ function damageError(index: number, problem: string): Error {
 
 /** Returns the text of an error about a damaged journal, with the advice for it. */
 export function describeDamage(finding: string): string {
-  return `the journal is damaged, as ${finding}. If a majority of the nodes still has its data, move the file away, and this node gets the data from them. Otherwise this file may have the only copy`;
+  return `the journal is damaged, as ${finding}. If a majority of the nodes still has its data, move the file away, and this node gets the data from them. Otherwise only this file or a backup may have the data`;
 }
