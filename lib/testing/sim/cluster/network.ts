@@ -144,7 +144,10 @@ export class Network {
     const corruption = this.#random.pick(CORRUPTIONS);
     if (corruption === "junk prefix") return "\u0000\ufffd" + line;
     if (corruption === "numeric type" && BODY_WITH_TYPE.test(line)) {
-      return line.replace(BODY_WITH_TYPE, '"body":{"type":7');
+      const garbled = line.replace(BODY_WITH_TYPE, '"body":{"type":7');
+      // With its sender, a reply would still end its RPC, and so not be lost.
+      const isReply = line.includes('"in_reply_to":');
+      return isReply ? garbled.replace('"src"', '"Src"') : garbled;
     }
     // Truncation is also the fallback if the body doesn't start with its type.
     return line.slice(0, this.#random.int(line.length));

@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import { findReplyIn } from "../../../../lib/core/rpc/reply_finder.ts";
 import { Network } from "../../../../lib/testing/sim/cluster/network.ts";
 import { ScriptedRandom } from "./fakes.ts";
 
@@ -10,6 +11,8 @@ Deno.test("Network: corrupts a line with junk, a numeric type or a cut", () => {
   const line = '{"body":{"type":"read"}}';
   assertEquals(garble(line, [0]), `\u0000\ufffd${line}`);
   assertEquals(garble(line, [1]), '{"body":{"type":7}}');
+  const reply = '{"src":"a","body":{"type":"b","in_reply_to":1}}';
+  assertEquals(findReplyIn(garble(reply, [1])), undefined);
   assertEquals(garble(line, [2, 3]), '{"b');
   assertEquals(garble('{"body":{}}', [1, 3]), '{"b');
 });
