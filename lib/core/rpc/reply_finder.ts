@@ -93,8 +93,7 @@ export class ReplyFinder {
     } else if (byte === COMMA) {
       this.#endField();
     } else if (byte === COLON && this.#depth <= BODY_DEPTH) {
-      this.#keys[this.#depth] = this.#parseToken();
-      this.#token = [];
+      this.#startField();
     } else {
       this.#isInString = byte === QUOTE;
       this.#addToToken(byte);
@@ -105,6 +104,14 @@ export class ReplyFinder {
     const isKept = this.#depth <= BODY_DEPTH &&
       this.#token.length < MAX_TOKEN_BYTES;
     if (isKept) this.#token.push(byte);
+  }
+
+  #startField(): void {
+    const key = this.#parseToken();
+    this.#keys[this.#depth] = key;
+    this.#token = [];
+    // As in `JSON.parse`, a second body replaces the first.
+    if (this.#depth === 1 && key === "body") this.#inReplyTo = undefined;
   }
 
   #endField(): void {

@@ -53,6 +53,7 @@ Deno.test("ReplyFinder: only the object at the start of a line counts", () => {
   const reply = '{"src":"n2","body":{"in_reply_to":7}}';
   const other = '{"src":"n3","body":{"in_reply_to":8}}';
   assertEquals(findReplyIn(` ${reply}${other}`), { src: "n2", inReplyTo: 7 });
+  assertEquals(findReplyIn(`${reply.slice(0, -1)},"body":{}}`), undefined);
   assertEquals(findReplyIn(`got ${reply}`), undefined);
   assertEquals(findReplyIn(`[${reply.slice(1, -1)}]`), undefined);
 });

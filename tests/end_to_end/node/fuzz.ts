@@ -6,7 +6,10 @@
 import { setImmediate } from "node:timers";
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { callbacks, type LogLevel, MAX_DEPTH, Node } from "../../../lib/mod.ts";
-import { findUnreadableNumber } from "../../../lib/core/rpc/exact_numbers.ts";
+import {
+  findUnreadableNumber,
+  hasChangedNumber,
+} from "../../../lib/core/rpc/exact_numbers.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { type Input, type Output, serve } from "../../../lib/core/stdio/mod.ts";
 import { linesOf, NodeProcess } from "../../support/node_process.ts";
@@ -210,6 +213,8 @@ const isMsgId = (value: unknown) =>
 /** Predicts the result of each line, independently of the implementation. */
 class Oracle {
   readonly counts = { lines: 0, empty: 0, invalid: 0, received: 0, replies: 0 };
+  /** The lines that aren't JSON, or are skipped, but may still count as replies. */
+  possibleReplies = 0;
   /** The latest RPCs of the node. */
   readonly rpcs: [id: number, dest: string][] = [];
   registered = 0;
@@ -273,6 +278,7 @@ class Oracle {
         .decode(bytes);
     } catch {
       counts.invalid++;
+      this.#countPossibleReply(new TextDecoder().decode(bytes));
       return;
     }
     if (ended && text.endsWith("\r")) text = text.slice(0, -1);
@@ -283,7 +289,9 @@ class Oracle {
     let message: Json;
     try {
       message = JSON.parse(text);
-    } catch { /* no object either */ }
+    } catch {
+      this.#countPossibleReply(text);
+    }
     for (
       const key of isObject(message?.body) ? ["msg_id", "in_reply_to"] : []
     ) {
@@ -292,7 +300,7 @@ class Oracle {
     if (
       this.#isMessage(message) && depthOf(text) <= MAX_DEPTH &&
       // `exact_numbers_test.ts` checks this rule.
-      findUnreadableNumber(text) === undefined
+      !(hasChangedNumber(text, message.body) && findUnreadableNumber(text))
     ) {
       counts.received++;
       if (message.body.in_reply_to === undefined) this.#request(message);
@@ -300,6 +308,9 @@ class Oracle {
     } else {
       counts.invalid++;
       const { src, dest, body } = message ?? {};
+      const isReply = typeof src === "string" &&
+        Number.isSafeInteger(body?.in_reply_to);
+      if (isReply && this.#nodeId !== undefined) counts.replies++;
       if (!isId(src) || !isObject(body) || !isMsgId(body.msg_id)) return;
       if (
         body.in_reply_to !== undefined && isMsgId(body.in_reply_to)
@@ -307,6 +318,11 @@ class Oracle {
       const from = this.#nodeId ?? (isId(dest) ? dest : undefined);
       if (from !== undefined) this.#error(from, src, body.msg_id, 12);
     }
+  }
+
+  /** `reply_finder_test.ts` checks which of these lines are replies. */
+  #countPossibleReply(text: string): void {
+    if (/^\s*\{.*"in_reply_to".*\}/s.test(text)) this.possibleReplies++;
   }
 
   #isMessage(message: Json): boolean {
@@ -447,6 +463,8 @@ class Conversation {
   settle(stats: Json, more = 0): void {
     const { oracle } = this;
     const { lines, empty, invalid, received, replies } = oracle.counts;
+    const counted = stats.replied + stats.late + stats.duplicate + stats.stray +
+      stats.unknown;
     const checks: [what: string, actual: unknown, expected: unknown][] = [
       ["messages to come", oracle.outstanding, 0],
       ["received", stats.received - more, received],
@@ -464,9 +482,8 @@ class Conversation {
       ],
       [
         "replied + late + duplicate + stray + unknown",
-        stats.replied + stats.late + stats.duplicate + stats.stray +
-        stats.unknown,
-        replies,
+        counted,
+        Math.min(Math.max(counted, replies), replies + oracle.possibleReplies),
       ],
     ];
     for (const [what, actual, expected] of checks) {
