@@ -49,6 +49,23 @@ fn main() { print!("{}{}{}", m::N, include_str!("text"), option_env!("WORD").unw
   assertEquals(await outputOf(source), "2b!");
 });
 
+Deno.test("Rust: a change of a C library gives a new program", async () => {
+  const folder = folderWith({
+    "main.rs":
+      `#[link(name = "n", kind = "static")] extern "C" { fn n() -> i32; }
+fn main() { print!("{}", unsafe { n() }) }`,
+    "n.c": "int n() { return 1; }",
+  });
+  using _ = withVariables({ XDG_CACHE_HOME: folder, LIBRARY_PATH: folder });
+  const source = sourceIn(folder, rust, "main.rs");
+  for (const number of ["1", "2"]) {
+    edit(source, "n.c", "1", number);
+    execFileSync("cc", ["-fPIC", "-c", "n.c"], { cwd: folder });
+    execFileSync("ar", ["rcs", "libn.a", "n.o"], { cwd: folder });
+    assertEquals(await outputOf(source), number);
+  }
+});
+
 Deno.test("Go: a change of a package or a flag gives a new program", async () => {
   const folder = folderWith({
     "go.mod": "module m\ngo 1.27\n",

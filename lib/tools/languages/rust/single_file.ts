@@ -6,12 +6,19 @@
  * would give another program. So `rustc` builds the program, and Cargo only
  * checks the file, in a project of Gyre's. Cargo repeats that check whenever the
  * compiler, a module, an included file or a variable of `env!` has changed. A
- * saved program is valid for as long as the check is.
+ * saved program is valid for as long as the check is. Cargo doesn't know what the
+ * linker or the assembler reads, so a program that may use them is never saved.
  *
  * Cargo 1.100 loses the checksum of a path with a space, and then checks each
  * time. So such a program is always compiled.
  */
-import { existsSync, renameSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join, parse } from "node:path";
 import process from "node:process";
 import type { NonEmpty } from "../../../util/non_empty.ts";
@@ -27,6 +34,13 @@ export const EDITION = "2021";
 const CHECKED = /^\{"reason":"compiler-artifact".*/m;
 /** Captures the folder and the name in the path of a check's result. */
 const METADATA = /^(.*[\\/])lib([^\\/]*)\.rmeta$/;
+/** Captures the path of each file that a check has read. */
+const INPUT = /^# checksum:\S+ file_len:\d+ (.*)$/gm;
+/**
+ * A library is linked through an `extern` block or crate, and assembly code may
+ * include files. No macro of a single file can hide these words.
+ */
+const UNKNOWN_INPUTS = /\bextern\b|asm\b/;
 
 /** A program that starts in a single file. It may have modules in other files. */
 export interface Crate {
@@ -65,21 +79,28 @@ export async function compileUnlessFresh(
 /**
  * Lets Cargo check a crate, and returns a text that changes whenever Cargo has
  * had to repeat the check. It returns `undefined` if Cargo is missing, fails, or
- * doesn't compare the contents of files.
+ * doesn't compare the contents of all the program's inputs.
  */
 async function identifyCheck(crate: Crate): Promise<string | undefined> {
   try {
     const message = CHECKED.exec(await runCheck(crate))?.[0] ?? "";
     const { filenames: [metadata = ""] }: Artifact = JSON.parse(message);
     const inputs = metadata.replace(METADATA, "$1$2.d");
+    const list = textOf(inputs);
+    const paths = Array.from(list.matchAll(INPUT), ([, path = ""]) => path);
     // By their times alone, Cargo would miss a file that an older one has replaced.
-    if (!textOf(inputs).includes("# checksum:")) return undefined;
-    const { mtimeMs } = statSync(inputs);
-    return JSON.stringify([inputs, mtimeMs, textOf(inputs)]);
+    if (paths.length === 0 || paths.some(mayHaveUnknownInputs)) {
+      return undefined;
+    }
+    return JSON.stringify([inputs, statSync(inputs).mtimeMs, list]);
   } catch (error) {
     if (error instanceof InterruptedBuild) throw error;
     return undefined;
   }
+}
+
+function mayHaveUnknownInputs(path: string): boolean {
+  return UNKNOWN_INPUTS.test(readFileSync(path, "utf8"));
 }
 
 /** Runs `cargo check` with the source's toolchain, and returns Cargo's messages. */

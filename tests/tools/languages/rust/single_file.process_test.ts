@@ -14,13 +14,21 @@ import {
 interface Fakes {
   /** The text of the file in which a check lists its inputs. */
   inputs?: string;
+  /** The text of the program's second file. */
+  module?: string;
   onCheck?(): void;
   onCompile?(output: string): void;
 }
 
 /** Returns a toolchain whose programs are the numbers of their compilations. */
-function fakeToolchain({ inputs = "# checksum:a", onCheck, onCompile }: Fakes) {
-  const folder = folderWith({ "node-1.d": inputs });
+function fakeToolchain({ inputs, module = "", onCheck, onCompile }: Fakes) {
+  const folder = folderWith({ "main.rs": "// external link", "m.rs": module });
+  const checksums = ["main.rs", "m.rs"]
+    .map((file) => `# checksum:a file_len:1 ${join(folder, file)}\n`);
+  Deno.writeTextFileSync(
+    join(folder, "node-1.d"),
+    inputs ?? checksums.join(""),
+  );
   let [compilations, checks] = [0, 0];
   const tools = fakeTools((command) => {
     if (command[1] === "--print=sysroot") return "/toolchain\n";
@@ -77,6 +85,9 @@ posixTest(
 
 const WITHOUT_REUSE: Record<string, Fakes> = {
   "Cargo compares only times": { inputs: "node-1.d: main.rs" },
+  "a module may link a library": { module: 'extern "C" {}' },
+  "a module has assembly code": { module: 'global_asm!(".incbin \\"a\\"");' },
+  "an input can't be read": { inputs: "# checksum:a file_len:1 /no/such.rs" },
   "Cargo fails": {
     onCheck() {
       throw new Error("unknown `-Z` flag");
