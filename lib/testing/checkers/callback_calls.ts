@@ -274,14 +274,21 @@ export function callProblem(
   text: string,
   places: readonly (SourceLine | null)[] = [],
 ): Problem {
-  const distinct = new Map(
-    places.filter((place) => place !== null)
-      .map((place) => [`${place.file}:${place.line}`, place]),
-  );
   return problem("mishandled-callback", [], text, {
     nodes: [node],
     keys: rpc ? [rpc.msgId] : [],
     mistake,
-    places: [...distinct.values()],
+    places: distinctPlaces(places),
   });
+}
+
+/** Returns each known source line once. */
+export function distinctPlaces(
+  places: readonly (SourceLine | null)[],
+): SourceLine[] {
+  const byLine = new Map(
+    places.filter((place) => place !== null)
+      .map((place) => [`${place.file}:${place.line}`, place]),
+  );
+  return [...byLine.values()];
 }

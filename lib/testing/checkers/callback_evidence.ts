@@ -5,6 +5,7 @@
  */
 import { formatCallLine } from "../../util/call_line.ts";
 import {
+  distinctPlaces,
   findLateCall,
   findMissingCall,
   findWrongCall,
@@ -46,6 +47,8 @@ export interface CountedNode {
  *   RPC, unless a buffer may still hold the lines.
  * - `repeated-calls`: its log has each line several times, as with two log handlers.
  * - `awaited-calls`: a call is still missing, and further RPCs may show why.
+ * - `surplus-calls`: a function that may have other uses has got more calls than it has
+ *   RPCs. `values` has the numbers of its RPCs and its calls, and `places` the callers.
  * - `unseen-calls`: Gyre can't see all calls, or can't tell them from other calls.
  */
 export function checkCalls(
@@ -71,7 +74,7 @@ export function checkCalls(
 }
 
 /** The result for a node whose calls show no mistake. */
-interface Pass extends Pick<Finding, "keys"> {
+interface Pass extends Pick<Finding, "keys" | "values" | "places"> {
   check: CheckName;
 }
 
@@ -150,6 +153,13 @@ function judgeWatch(
   // Without any reply, a node that skips only its timeouts has logged nothing yet.
   const mayYetLog = watched.length === 0 && rpcs.every(isLost);
   if (mayYetLog || groups.some(lacksCall)) return { check: "awaited-calls" };
+  const surplus = isComplete ? groups.find(hasSurplus) : undefined;
+  if (surplus) {
+    const { totals, calls } = surplus;
+    const places = distinctPlaces(calls.map(({ place }) => place));
+    const values = [totals.rpcs, totals.calls];
+    return { check: "surplus-calls", values, places };
+  }
   const isProven = isComplete && !findAnyWrongCall(groups, node) &&
     !findLateCall(groups, node, counts, graceMs);
   return { check: isProven ? "calls" : "unseen-calls" };
@@ -168,6 +178,10 @@ function findAnyWrongCall(
 
 function lacksCall({ rpcs, calls }: CallGroup): boolean {
   return calls.length < rpcs.length;
+}
+
+function hasSurplus({ rpcs, calls }: CallGroup): boolean {
+  return calls.length > rpcs.length;
 }
 
 /** Returns the time at which the last of the groups' RPCs was requested. */

@@ -51,6 +51,7 @@ export type CheckName =
   | "unseen-calls"
   | "unlogged-calls"
   | "repeated-calls"
+  | "surplus-calls"
   | "reported-number"
   | "scan-errors"
   | "proof"

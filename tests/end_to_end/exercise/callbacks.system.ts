@@ -194,8 +194,8 @@ const UNWATCHED: Record<string, Change[]> = {
   ],
 };
 
-/** Correct solutions whose calls Gyre may miss, or may take for too many. They must pass. */
-const MISLEADING: Record<string, Change[]> = {
+/** Correct solutions whose callback's code has another job. They pass with a hint. */
+const OTHER_USES: Record<string, Change[]> = {
   "a logger that calls itself as the callback, and is used elsewhere": [
     ...sharing("def done(item, again=True): again and done(item, False)"),
     ["    body = message", "    done(message)\n    body = message"],
@@ -207,6 +207,10 @@ const MISLEADING: Record<string, Change[]> = {
         `@logged\n${DONE}\nNode.handle_reply = logged(Node.handle_reply)`,
     ),
   ],
+};
+
+/** Correct solutions whose calls Gyre may miss. They must pass. */
+const MISLEADING: Record<string, Change[]> = {
   "a profiler of its own around each scan": [
     defining("import cProfile\nassert sys.getprofile() is None"),
     [
@@ -316,6 +320,27 @@ for (const minor of byForm([9], MINORS)) {
         /^Valid: /,
       ));
   }
+
+  for (const [name, changes] of Object.entries(OTHER_USES)) {
+    test(`a solution passes with ${name}`, async () =>
+      match(
+        await gyre(`${TEST} --strict --time-limit 3`, changes),
+        /^Valid(: |, with 1 hint[^]*also has another job)/,
+      ));
+  }
+
+  test("a second call of a function from a factory gets a hint with both lines", async () => {
+    const text = await gyre(`${TEST} --strict`, [
+      defining("def create():\n    def done(reply): pass\n    return done"),
+      [CALLBACK, "create()"],
+      ["del self.callbacks[msg_id]", "self.callbacks.pop(msg_id)(None)"],
+    ]);
+    const lines = ["del self.callbacks[msg_id]", ON_TIMEOUT].map((code) =>
+      SOLUTION.split("\n").findIndex((line) => line.includes(code)) + 1
+    );
+    match(text, /^Valid, with 1 hint/);
+    match(text, RegExp(`Hint: .*main.py:${lines[0]} and main.py:${lines[1]}`));
+  });
 
   test("a seed with few requests notices a missing call", async () =>
     match(

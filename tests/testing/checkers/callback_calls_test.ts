@@ -355,7 +355,8 @@ Deno.test("calls: a function with other uses can have too few calls, but not too
   const setting = { hasOtherUses: true };
   const verdictWith = (rpc: Sent) => verdict(sharing(EXPIRED, rpc), setting);
   assertEquals(verdictWith(EXPIRED), "calls");
-  assertEquals(verdictWith(TWICE), "unseen-calls");
+  assertEquals(verdictWith(TWICE), "surplus-calls");
+  assertEquals(check(sharing(EXPIRED, TWICE), setting)[0]?.values, [3, 4]);
   assertEquals(verdictWith({ calls: [[100, null]] }), "unseen-calls");
   assertEquals(verdictWith({ calls: [[5100, null]] }), "unseen-calls");
   assertEquals(verdictWith(UNCALLED), "uncalled-on-late-reply");

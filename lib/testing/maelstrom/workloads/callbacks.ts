@@ -44,6 +44,7 @@ const RECOVERY_MARGIN_MS = 10;
 const UNPROVEN_CALLS: readonly CheckName[] = [
   "unlogged-calls",
   "repeated-calls",
+  "surplus-calls",
   "awaited-calls",
   "unseen-calls",
 ];

@@ -2,6 +2,9 @@
 import { isFromCheck } from "../../../testing/checkers/check_name.ts";
 import type { CallbackMistake } from "../../../testing/checkers/facts.ts";
 import { formatCallLine } from "../../../util/call_line.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
+import { plural } from "../../../util/plural.ts";
+import { shownPath } from "../../languages/shared/program_errors.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { listProblems } from "../analysis/problems.ts";
 import type { SourceMark } from "../story/story.ts";
@@ -27,7 +30,10 @@ const REMARKS: Readonly<Partial<Record<CallbackMistake, Remark>>> = {
 
 /** The rule for the lines that the watch of a node's callbacks has recorded. */
 export const CALLBACK_LINES: StackRule = {
-  risks: (result) => hint("unlogged-call", describeUnloggedCall(result)),
+  risks: (result) => [
+    ...hint("unlogged-call", describeUnloggedCall(result)),
+    ...hint("surplus-call", describeSurplusCalls(result)),
+  ],
   places: ({ result }) => markCalls(result),
   hasLines: ({ result }) => markCalls(result).length > 0,
 };
@@ -48,5 +54,19 @@ function describeUnloggedCall({ findings }: TestResult): string[] {
   const line = formatCallLine(String(msgId));
   return [
     `the log of ${node} has no "${line}", although it has the lines of later RPCs. Either the callback of that RPC was never called, or its line got lost`,
+  ];
+}
+
+/** The program may call the function for another reason, so a surplus proves no mistake. */
+function describeSurplusCalls({ findings }: TestResult): string[] {
+  const finding = findings.find((one) => isFromCheck(one, "surplus-calls"));
+  if (finding === undefined) return [];
+  const { nodes: [node] = [], values: [rpcs, calls] = [], places = [] } =
+    finding;
+  const lines = places.map(({ file, line }) => `${shownPath(file)}:${line}`);
+  const callers = lines.length > 0 ? `, from ${joinWithAnd(lines)}` : "";
+  const subject = `the callback of ${plural(Number(rpcs), "RPC")}`;
+  return [
+    `${node} called ${subject} ${calls} times${callers}. Unless that function also has another job, a callback was called twice`,
   ];
 }

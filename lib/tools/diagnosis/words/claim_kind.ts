@@ -67,6 +67,7 @@ type NoteKind =
   | "held-back"
   | "slowed-loop"
   | "unlogged-call"
+  | "surplus-call"
   | "replication"
   | "leaky-library";
 

@@ -65,6 +65,19 @@ export const CALLBACKS = {
       ),
     ],
   },
+  "surplus-call": {
+    fact: "The node has sent at least that many RPCs, and the calls are more.",
+    except:
+      "the number of calls and their lines, which only the watch has seen",
+    checks: [
+      says(
+        "{node} called the callback of {count} {unit} {calls} times{rest}",
+        (run, { node, count, calls }) =>
+          sent(run, { src: node, type: "echo" }).length >= +count &&
+          +calls > +count,
+      ),
+    ],
+  },
   "unlogged-call": {
     fact: "The node has sent this RPC, and has logged calls, but not this one.",
     except: "that the other lines belong to later RPCs",

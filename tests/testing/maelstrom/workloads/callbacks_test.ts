@@ -135,7 +135,7 @@ Deno.test("callbacks workload: a pass claims the calls only if it has checked th
   assertEquals(claimsCalls("reported-number"), [false, false]);
   assertEquals(claimsCalls("calls"), [true, true]);
   // These come from another node, or another seed.
-  for (const gap of ["unlogged", "repeated", "awaited", "unseen"]) {
+  for (const gap of ["unlogged", "repeated", "surplus", "awaited", "unseen"]) {
     assertEquals(claimsCalls("calls", `${gap}-calls`), [false, false]);
   }
 });
