@@ -4,6 +4,7 @@
  */
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
+import { traitsOf } from "../../testing/checkers/traits.ts";
 import { ALL_RULES } from "../../testing/causes/rules/programs.ts";
 import type { RuleBlame } from "../../testing/causes/rules/rule.ts";
 import type { AnyCause } from "../../testing/causes/detectors/cause.ts";
@@ -141,15 +142,16 @@ function blameOutput(rejection: Rejection, { history }: TestResult): Blame {
 
 /** Chooses the symptom that a replay must show to count as a reproduction. */
 function chooseReplayCheck(
-  { kind, goneClient, line }: Rejection,
+  rejection: Rejection,
   operation: HistoryEntry | undefined,
 ): ReplayCheck | undefined {
+  const { kind, goneClient, line } = rejection;
   if (kind === "malformed-reply") return { kind: "messages" };
   // A reply to an operation whose client is gone was only late.
   const wasLate = goneClient !== undefined && operation !== undefined;
-  const isMisprint = kind === "misread-output" ||
-    (kind === "invalid-output" && !wasLate);
-  return isMisprint ? { kind: "misprint", text: line } : undefined;
+  return traitsOf(rejection).isMisprint && !wasLate
+    ? { kind: "misprint", text: line }
+    : undefined;
 }
 
 function blameCause(cause: AnyCause, subject: Subject): BlameWithFilter {

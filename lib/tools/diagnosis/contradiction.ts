@@ -4,6 +4,7 @@
  * others may be legal.
  */
 import type { Facts } from "../../testing/checkers/facts.ts";
+import { traitsOf } from "../../testing/checkers/traits.ts";
 import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import { hasOwnData } from "./own_data.ts";
 
@@ -12,17 +13,12 @@ const MAX_FAILED = 3;
 /** The largest number of operations that are shown if all of them may matter. */
 const MAX_CONTRADICTING = 16;
 
-/** Whether no order explains a problem's operations. */
-export function isContradiction({ kind }: Facts): boolean {
-  return kind === "not-linearizable" || kind === "cycle";
-}
-
 /** Whether all of a problem's operations may matter. A user's check names them in any order. */
 export function needsAllOperations(
   problem: Facts,
   table: MessageTable,
 ): boolean {
-  return isContradiction(problem) || hasOwnData({ table });
+  return traitsOf(problem).isContradiction || hasOwnData({ table });
 }
 
 /** Returns the indices of the operations to examine and to show. */

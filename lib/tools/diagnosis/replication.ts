@@ -12,8 +12,8 @@ import type { Subject } from "../../testing/causes/messages/subject.ts";
 import type { MessageTable } from "../../testing/causes/messages/table.ts";
 import { REACTION_MS } from "../../testing/causes/messages/timing.ts";
 import type { Mark } from "../../testing/causes/pointers.ts";
+import { traitsOf } from "../../testing/checkers/traits.ts";
 import type { TestResult } from "../runner/result.ts";
-import { isContradiction } from "./contradiction.ts";
 
 /** A run, and the copies of the write that its wrong reply contradicts. */
 interface Replication {
@@ -35,7 +35,7 @@ export function isReplicated(
 
 /** Whether replicating nodes gave replies that contradict each other. */
 export function isReplicatedConflict(run: Replication & Subject): boolean {
-  return isContradiction(run.problem) && isReplicated(run);
+  return traitsOf(run.problem).isContradiction === true && isReplicated(run);
 }
 
 /**

@@ -3,9 +3,9 @@
  * to find source lines. The symptoms decide which lines it looks for, and
  * whether the repeat has failed in the same way.
  */
-import type { FindingKind } from "../../testing/checkers/facts.ts";
 import { ALL_RULES } from "../../testing/causes/rules/programs.ts";
 import { STORM_PER_REQUEST } from "../../testing/causes/detectors/storm.ts";
+import { traitsOf } from "../../testing/checkers/traits.ts";
 import { isNeverAnswered } from "../runner/resend.ts";
 import type { TestResult } from "../runner/result.ts";
 import { SAMPLES_CHECK } from "../runner/samples/workload_samples.ts";
@@ -19,15 +19,6 @@ import {
 import { findLockWaits, findTellingStacks } from "./analysis/stuck.ts";
 import type { CheckedLimit, Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
-
-/** The problems in which something has failed to happen. */
-const OMISSIONS: readonly FindingKind[] = [
-  "missing-values",
-  "kept-callback",
-  "wrong-sum",
-  "stale-read",
-  "none-succeeded",
-];
 
 /** The kind of source lines that explain a cause, such as "senders" or "stuck". */
 type SourceToShow = typeof ALL_RULES[keyof typeof ALL_RULES]["sourceToShow"];
@@ -126,7 +117,7 @@ function describeWrongResult(
   // If the cause blames messages that were sent, their senders are the evidence.
   const blamesSenders = chooseSourceToShow(run) === "senders";
   const isOmission = !blamesSenders &&
-    OMISSIONS.some((kind) => kind === problem.kind);
+    traitsOf(problem).isOmission === true;
   return { ...keys, isOmission, keepsCallback, ...findFinalSilence(result) };
 }
 

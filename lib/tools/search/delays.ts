@@ -3,8 +3,9 @@
  * not pass. A busy machine delays the nodes, which can cause timeouts and stale
  * reads, but never a mistake such as a duplicate id.
  */
-import type { FindingKind } from "../../testing/checkers/facts.ts";
+import type { Facts } from "../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
+import { traitsOf } from "../../testing/checkers/traits.ts";
 import { findNodeError } from "../diagnosis/analysis/node_error.ts";
 import { listProblems } from "../diagnosis/analysis/problems.ts";
 import { ALL_RULES } from "../../testing/causes/rules/programs.ts";
@@ -26,28 +27,6 @@ const SLOW_REQUEST_MS = 1000;
  * messages, provided that it answers all its requests.
  */
 const AMPLE_RECOVERY_MS = 10_000;
-
-/** The kinds of problems that no delay excuses. */
-const CERTAIN_KINDS: readonly FindingKind[] = [
-  "wrong-order",
-  "data-race",
-  "duplicate",
-  "unsent-value",
-  "dirty-read",
-  "lost-update",
-  "cycle",
-  "not-linearizable",
-  "malformed-result",
-  "malformed-reply",
-];
-/**
- * The checks that no delay excuses. "skipped" finds polls that skip a message,
- * and the other checks are named after the kind of problem that they find.
- */
-const CERTAIN_CHECKS: readonly string[] = [
-  "skipped",
-  ...CERTAIN_KINDS,
-];
 
 /**
  * Whether a run has evidence of a delay, and none of a mistake that is
@@ -97,9 +76,9 @@ function failsOnlyAfterRecovery(
   if (!isShort || !converges || recoveryMs < AMPLE_RECOVERY_MS) return false;
   const problems = listProblems(result);
   return problems.length > 0 &&
-    problems.every(({ kind, operations: [read = -1] = [] }) =>
-      (kind === "wrong-sum" || kind === "missing-values") &&
-      history[read]?.final
+    problems.every((problem) =>
+      traitsOf(problem).lacks === "addition" &&
+      history[problem.operations?.[0] ?? -1]?.final
     );
 }
 
@@ -143,9 +122,7 @@ function hasCertainCause(result: TestResult, recoveryMs: number): boolean {
   });
 }
 
-function isCertain(
-  { kind, check }: { kind?: FindingKind | undefined; check?: string },
-): boolean {
-  if (kind !== undefined && CERTAIN_KINDS.includes(kind)) return true;
-  return check !== undefined && CERTAIN_CHECKS.includes(check);
+function isCertain(problem: Facts & { check?: string }): boolean {
+  // A delay can make a message late, but it can't make a poll skip one.
+  return traitsOf(problem).holdsDespiteDelays || problem.check === "skipped";
 }

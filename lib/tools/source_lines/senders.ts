@@ -8,6 +8,7 @@ import {
   typeLabelOf,
 } from "../../testing/causes/messages/message.ts";
 import type { MessageTable } from "../../testing/causes/messages/table.ts";
+import { traitsOf } from "../../testing/checkers/traits.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { memoized } from "../../util/memoized.ts";
@@ -172,9 +173,7 @@ export class SenderIndex {
    */
   #findRejectedLine(rejection: Rejection): PrintedLine | undefined {
     const { kind, nodes: [node], line: shown } = rejection;
-    const isWrongOutput = kind === "invalid-output" ||
-      kind === "misread-output";
-    if (!isWrongOutput) {
+    if (!traitsOf(rejection).isMisprint) {
       return this.#lineOf(this.#messages.find(({ line }) => line === shown));
     }
     return this.#lines.find(({ process, text, type }) => {

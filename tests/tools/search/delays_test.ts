@@ -136,7 +136,6 @@ Deno.test("a slow request is no evidence of a delay if its first second overlaps
 
 Deno.test("no delay excuses a result that is wrong at any speed", () => {
   const certain = [
-    "skipped",
     "wrong-order",
     "data-race",
     "duplicate",
@@ -147,10 +146,12 @@ Deno.test("no delay excuses a result that is wrong at any speed", () => {
     "not-linearizable",
     "malformed-result",
     "malformed-reply",
-  ];
-  const excuses = (check: string) =>
-    isExcused({ longestLagMs: 100, findings: [{ ...WRONG, check }] });
-  assertEquals([...certain, "lost"].filter(excuses), ["lost"]);
+  ] as const;
+  const excuses = (facts: Partial<Finding>) =>
+    isExcused({ longestLagMs: 100, findings: [{ ...WRONG, ...facts }] });
+  assertEquals(certain.filter((kind) => excuses({ kind })), []);
+  assertEquals(excuses({ kind: "missing-values", check: "skipped" }), false);
+  assertEquals(excuses({ kind: "missing-values", check: "lost" }), true);
 });
 
 const WRONG_SUM: Finding = {

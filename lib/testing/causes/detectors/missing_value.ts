@@ -13,6 +13,7 @@ import {
   type NonEmpty,
 } from "../../../util/non_empty.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
+import { lacksData } from "../../checkers/traits.ts";
 import { isStore, type TracedMessage } from "../messages/message.ts";
 import { contains } from "../messages/relevance.ts";
 import { isBuiltInProblem, type Subject } from "../messages/subject.ts";
@@ -92,13 +93,10 @@ type Carriers = readonly TracedMessage[];
 export function findMissingAddition(
   { problem, history, table }: Subject,
 ): HistoryEntry | undefined {
-  const { kind, values = [] } = problem;
-  const lacksValue = kind === "missing-values" || kind === "disagreement" ||
-    kind === "stale-read";
-  if (!isBuiltInProblem({ problem, table }, "set") || !lacksValue) {
+  if (!isBuiltInProblem({ problem, table }, "set") || !lacksData(problem)) {
     return undefined;
   }
-  const missing = canonical(values[0]);
+  const missing = canonical(problem.values?.[0]);
   return history.find(({ f, status, value }) =>
     f === "add" && status !== "fail" && canonical(value) === missing
   );

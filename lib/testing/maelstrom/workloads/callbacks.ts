@@ -20,6 +20,7 @@ import {
   checkReportedNumber,
   checkScanErrors,
 } from "../../checkers/callback_scans.ts";
+import { traitsOf } from "../../checkers/traits.ts";
 import { countAcknowledged, type WorkloadOptions } from "../built_in.ts";
 import type { Workload } from "../workload.ts";
 import { seekCalls } from "./callback_rounds.ts";
@@ -224,10 +225,10 @@ export function callbacksTest(options: WorkloadOptions): Workload {
       const events = callbackEvents();
       return [...checkNumber(events), ...checkScanErrors(events)];
     },
-    isProvisional({ kind }, history) {
-      const isFailedRequest = kind === "unavailable" || kind === "no-progress";
+    isProvisional(finding, history) {
+      const isFailedRequest = traitsOf(finding).lacks === "success";
       // Only the final count proves that a callback was removed.
-      if (kind === "mishandled-callback") return true;
+      if (finding.kind === "mishandled-callback") return true;
       // A count may include an RPC that the target has yet to see.
       return !isFailedRequest && history.some(mayBeInFlight);
     },

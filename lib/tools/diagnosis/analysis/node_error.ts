@@ -1,5 +1,6 @@
 /** Finds the crash or uncaught error of a node. */
 import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
+import { traitsOf } from "../../../testing/checkers/traits.ts";
 import type { TraceEvent } from "../../../testing/trace/event.ts";
 import { shortenMiddle } from "../../../util/shorten.ts";
 import type {
@@ -138,9 +139,8 @@ function withholdsAdditionAfter(
   error: ThreadError,
   result: TestResult,
 ): boolean {
-  const kind = listProblems(result)[0]?.kind;
-  const lacksAddition = kind === "missing-values" || kind === "wrong-sum";
-  return lacksAddition && error.withholds === true;
+  const [problem] = listProblems(result);
+  return traitsOf(problem).lacks === "addition" && error.withholds === true;
 }
 
 /** Whether the first problem is that a node kept callbacks after its error, as it does if its reaper has died. */

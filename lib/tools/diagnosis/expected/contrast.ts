@@ -6,11 +6,11 @@ import {
   type TransactionCheckName,
 } from "../../../testing/checkers/check_name.ts";
 import type { DataKind } from "../../../testing/checkers/data_kind.ts";
-import type { FindingKind } from "../../../testing/checkers/facts.ts";
 import type {
   Finding,
   HistoryEntry,
 } from "../../../testing/checkers/history.ts";
+import { traitsOf } from "../../../testing/checkers/traits.ts";
 import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
 import { briefFields } from "../story/brief_body.ts";
 import type { Expectation, Expectations } from "./expectation.ts";
@@ -63,14 +63,6 @@ const TRANSACTION_CHECKS: readonly TransactionCheckName[] = [
   "incompatible-order",
 ];
 
-/** The kinds of problem in which a request had to succeed. */
-const LACKS_OF_SERVICE: readonly FindingKind[] = [
-  "unavailable",
-  "none-succeeded",
-  "no-progress",
-  "no-recovery",
-];
-
 /** An expectation as plain data, which refers to operations by their index. */
 export interface Contrast extends Omit<Expectation, "found"> {
   /** The wrong part of each reply. `origin` names that reply in words. */
@@ -109,7 +101,8 @@ function findExpectation(
   const rulesCoverErrors = rules === REGISTER;
   if (first.status !== "ok" && !rulesCoverErrors) {
     // A user's check may object to the effect of a request, and not to its error.
-    const needsSuccess = rules !== undefined || LACKS_OF_SERVICE.includes(kind);
+    const needsSuccess = rules !== undefined ||
+      traitsOf(finding).lacks === "success";
     return needsSuccess ? expectSuccess(first) : undefined;
   }
   // A user's own checker may leave out the values.

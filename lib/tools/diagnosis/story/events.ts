@@ -5,12 +5,13 @@ import {
   formatPreciseSeconds,
   MAX_QUOTED_LINE_LENGTH,
 } from "../../../testing/causes/phrases.ts";
+import { traitsOf } from "../../../testing/checkers/traits.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
 import { shorten } from "../../../util/shorten.ts";
 import { isMistake } from "../../runner/logged_mistakes.ts";
 import type { Senders } from "../analysis/source_lines.ts";
-import { countUnshown, isContradiction } from "../contradiction.ts";
+import { countUnshown } from "../contradiction.ts";
 import type { Examination } from "../examine.ts";
 import { messageAt } from "../message_at.ts";
 import { isTrouble, type LogLine, logText } from "../words/log_lines.ts";
@@ -63,7 +64,7 @@ function unshownOperations(
   const count = countUnshown(problem, table);
   if (count === 0 || operations.length === 0) return [];
   const atMs = Math.min(...operations.map(({ invokedAt }) => invokedAt));
-  const subject = isContradiction(problem)
+  const subject = traitsOf(problem).isContradiction
     ? "the contradiction needs"
     : "the check names";
   const text = `${subject} ${plural(count, "more operation")}, not shown`;

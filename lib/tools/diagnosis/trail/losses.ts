@@ -3,8 +3,8 @@
  * A final read is one at the end of a test, when the nodes have had time to
  * repeat their lost messages.
  */
-import type { FindingKind } from "../../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import { lacksData } from "../../../testing/checkers/traits.ts";
 import { findWrongValues } from "../../../testing/causes/messages/focus.ts";
 import { isNonZeroId } from "../../../testing/causes/messages/linker.ts";
 import {
@@ -25,13 +25,6 @@ import { groupBy } from "../../../util/group_by.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import { preferRequests } from "./prefer_requests.ts";
 import { groupById } from "./resent.ts";
-
-/** The problems in which a result lacks something that a peer may have sent. */
-const KINDS_WITH_LACK: readonly FindingKind[] = [
-  "missing-values",
-  "stale-read",
-  "disagreement",
-];
 
 /** Lost messages that might have corrected a wrong result. */
 export interface Losses {
@@ -86,13 +79,9 @@ export function splitByType(
  * Whether the wrong result lacks something. A lost message can't explain any
  * other kind of result.
  */
-export function lacksSomething(
-  { problem: { kind, values = [] } }: Subject,
-): boolean {
-  if (kind !== "wrong-sum") {
-    return KINDS_WITH_LACK.some((lack) => lack === kind);
-  }
-  const { result, least } = readWrongSum(values);
+export function lacksSomething({ problem }: Subject): boolean {
+  if (problem.kind !== "wrong-sum") return lacksData(problem);
+  const { result, least } = readWrongSum(problem.values ?? []);
   return result < least;
 }
 

@@ -1,7 +1,6 @@
 /** Finds the writes about which the operations of a wrong result disagree. */
 import { canonical } from "../../../../util/canonical.ts";
 import { ErrorCode } from "../../../../util/errors.ts";
-import type { FindingKind } from "../../../checkers/facts.ts";
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import {
   valueAfter,
@@ -11,16 +10,9 @@ import {
   completedOperations,
   requestedOperations,
 } from "../../../checkers/txn/operations.ts";
+import { traitsOf } from "../../../checkers/traits.ts";
 import type { Written } from "../../messages/has_write.ts";
 import type { Subject } from "../../messages/subject.ts";
-
-/** The problems of transactions that a missed write can cause. */
-const TXN_PROBLEMS: ReadonlySet<FindingKind | undefined> = new Set([
-  "cycle",
-  "disagreement",
-  "lost-update",
-  "stale-read",
-]);
 
 /** A write that one operation has made or seen, and that another has missed. */
 export interface Dispute {
@@ -37,6 +29,7 @@ type Miss = Omit<Dispute, "writer">;
 
 /** Returns the disputes of a problem. There are none if no missed write can explain it. */
 export function listDisputes(subject: Subject): Dispute[] {
+  if (!traitsOf(subject.problem).isDispute) return [];
   const isTxn = subject.table.dataKind === "transactions";
   const misses = isTxn ? listTxnMisses(subject) : listRegisterMisses(subject);
   return misses.flatMap((miss) => {
@@ -106,9 +99,9 @@ function listRegisterWrites(operation: HistoryEntry): Written[] {
 }
 
 function listTxnMisses({ problem, operations }: Subject): Miss[] {
-  const { kind, proof, keys = [], values = [] } = problem;
+  const { proof, keys = [], values = [] } = problem;
   const [wrong, second] = operations;
-  if (!TXN_PROBLEMS.has(kind) || !wrong || !second) return [];
+  if (!wrong || !second) return [];
   if (proof === "lost-append") {
     const write = { key: keys[0], value: values[0] };
     return [{ write, witness: second, victim: wrong }];
