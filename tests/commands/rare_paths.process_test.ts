@@ -76,7 +76,7 @@ Deno.test("watch: each result has its colour, and a pass with a reservation is n
       RESERVED,
       plainEnding("unknown"),
       undefined,
-      { ...plainEnding("unknown"), failureKind: "a cause" },
+      { ...plainEnding("unknown"), failure: { kind: "", cause: "a cause" } },
       plainEnding("failed"),
     ),
     "<invalid>1 failed, <invalid>1 found a mistake, <unknown>1 not run, <unknown>1 without a verdict, <unknown>1 passed with a reservation (2: no partition cut the cluster in two), <valid>1 passed.",

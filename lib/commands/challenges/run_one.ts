@@ -1,5 +1,6 @@
 /** Runs a command for one challenge or workload, and prints its verdict. */
 import type { Grade } from "../../tools/diagnosis/analysis/ending.ts";
+import { isSameFailure } from "../../tools/diagnosis/failure_identity.ts";
 import { storeSizeLines } from "../../tools/report/store/size.ts";
 import {
   type CommandResult,
@@ -114,7 +115,7 @@ function besideSearch<T extends Flags, Options>(
 
 /**
  * Shortens a test's verdict, so that the finding of the search stays on the screen.
- * Only a failure of another kind is printed in full. Any other verdict gets one line.
+ * Only another failure is printed in full. Any other verdict gets one line.
  */
 function abridgeBelow(
   finding: CommandResult,
@@ -122,8 +123,10 @@ function abridgeBelow(
 ): CommandResult | undefined {
   const { ending, summary } = result;
   const hasFailed = ending.grade !== "valid" && ending.grade !== "unknown";
-  const isOtherKind = ending.failureKind !== finding.ending.failureKind;
-  if (hasFailed && isOtherKind) return undefined;
+  const { failure: found } = finding.ending;
+  const isKnown = found && ending.failure &&
+    isSameFailure(found, ending.failure, "cause");
+  if (hasFailed && !isKnown) return undefined;
   const lines = verdictOf(result).lines.slice(0, 1);
   return { kind: "plain", ending, summary, lines };
 }

@@ -13,6 +13,7 @@ import {
   type Failed,
 } from "../../tools/diagnosis/examine.ts";
 import type { FoundLines } from "../../tools/diagnosis/story/create_story.ts";
+import { identifyFailure } from "../../tools/diagnosis/failure_identity.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import { REPEAT_FILE } from "../../tools/report/store/messages_file.ts";
 import { restrictFiles } from "../../tools/report/secrets/env_file.ts";
@@ -34,7 +35,6 @@ import {
   withStore,
 } from "../../tools/report/terminal/command_result.ts";
 import { diagnosedResult } from "../../tools/report/terminal/result_text.ts";
-import { failureKind } from "../../tools/search/judge.ts";
 import { lackOfObserver } from "../../tools/source_lines/observable.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 import type { RunContext } from "../challenges/command.ts";
@@ -130,7 +130,7 @@ function createResult(
     ending: {
       ...result.ending,
       grade: searched?.grade ?? ownGrade,
-      failureKind: json.diagnosis.cause?.kind ?? failureKind(run.result),
+      failure: identifyFailure(run.result, json.diagnosis.cause?.kind),
     },
     isVerbose: run.invocation.isVerbose ?? false,
     repeat: shortRepeat,

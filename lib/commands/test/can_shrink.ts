@@ -1,9 +1,10 @@
 /** Decides whether `gyre sim` may reproduce a failed test in a short run. */
 import { listProblems } from "../../tools/diagnosis/analysis/problems.ts";
+import { isFailingGrade } from "../../tools/diagnosis/analysis/ending.ts";
 import type { TestOptions } from "../../tools/runner/options.ts";
 import type { TestResult } from "../../tools/runner/result.ts";
 import { SAMPLES_CHECK } from "../../tools/runner/samples/workload_samples.ts";
-import { failureKind, judged } from "../../tools/search/judge.ts";
+import { judged } from "../../tools/search/judge.ts";
 
 /** A test that fails within this many requests needs no shorter run. */
 const FEW_REQUESTS = 3;
@@ -27,5 +28,5 @@ export function canShrink(
   const isRateTooLow = problem?.kind === "unavailable" && availability !== 1;
   if (isRateTooLow) return false;
   const demands = { strict: false, mustSucceed: problem?.type };
-  return failureKind(judged(result, demands)) !== undefined;
+  return isFailingGrade(judged(result, demands).outcome);
 }

@@ -8,22 +8,32 @@ type Problem = Omit<Facts, "kind"> & {
 };
 
 /** The facts that say what is wrong. The others say where and when, which shrinking changes. */
-const TRAITS = ["check", "kind", "mistake", "proof", "type"] as const;
+export type ProblemIdentity = Record<
+  "check" | "kind" | "mistake" | "proof" | "type" | "defect",
+  string | undefined
+>;
+
+/** Returns the identity of a problem, if there is a problem. */
+export function identifyProblem(
+  problem: Problem | undefined,
+): ProblemIdentity | undefined {
+  if (problem === undefined) return undefined;
+  const { check, kind, mistake, proof, type } = problem;
+  return { check, kind, mistake, proof, type, defect: identifyDefect(problem) };
+}
 
 /**
- * Whether a problem has each trait of the original. It may have further traits,
- * because a small run often proves more than a large one.
+ * Whether a problem has each fact of the original, if there is an original. It may
+ * have further facts, because a small run often proves more than a large one.
  */
 export function isSameProblem(
-  original: Problem,
-  other: Problem | undefined,
+  original: ProblemIdentity | undefined,
+  other: ProblemIdentity | undefined,
 ): boolean {
-  if (other === undefined) return false;
-  const keepsTraits = TRAITS.every((trait) =>
-    original[trait] === undefined || original[trait] === other[trait]
+  const facts: Partial<Record<string, string>> = other ?? {};
+  return Object.entries(original ?? {}).every(([name, fact]) =>
+    fact === undefined || fact === facts[name]
   );
-  return keepsTraits &&
-    summarizeMalformedReply(original) === summarizeMalformedReply(other);
 }
 
 /**
@@ -31,9 +41,7 @@ export function isSameProblem(
  * replies show the same bug if they lack the same fields, and their other values have
  * the same types.
  */
-export function summarizeMalformedReply(
-  { kind, type, keys, values = [] }: Problem,
-): string {
+function identifyDefect({ kind, type, keys, values = [] }: Problem): string {
   if (kind !== "malformed-reply") return "";
   const valueTypes = values.map((value) =>
     value === null ? null : typeof value

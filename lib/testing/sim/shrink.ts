@@ -1,7 +1,7 @@
 /** Reduces a failing simulation to a smaller one. */
 import { copyData } from "../../util/copy_data.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
-import { isSameProblem } from "../checkers/same_problem.ts";
+import { identifyProblem, isSameProblem } from "../checkers/same_problem.ts";
 import { MIN_ELECTION_NODES } from "../elections/draw_plan.ts";
 import type { InterventionAction } from "./cluster/intervention.ts";
 import {
@@ -355,7 +355,8 @@ class Shrinker {
     this.runs++;
     const options = { ...this.best.options, ...change };
     const result = await new Simulation(options).run();
-    const isKept = isSameProblem(this.#violation, rankViolations(result)[0]) &&
+    const problem = identifyProblem(rankViolations(result)[0]);
+    const isKept = isSameProblem(identifyProblem(this.#violation), problem) &&
       (await this.#callbacks.accepts?.(copyOptions(options)) ?? true);
     if (isKept) this.best = { options, result };
     // The next simulation would blame its nodes for a rejection that isn't awaited.

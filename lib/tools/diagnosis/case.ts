@@ -14,7 +14,7 @@ import type { Mark } from "../../testing/causes/pointers.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import { findExit } from "./analysis/node_error.ts";
-import { listProblems } from "./analysis/problems.ts";
+import { findFirstProblem, listProblems } from "./analysis/problems.ts";
 import { selectFailed } from "./contradiction.ts";
 import { findRefusals, type Refusals } from "./refusals.ts";
 import { isReplicated } from "./replication.ts";
@@ -58,7 +58,8 @@ export function buildCase(result: TestResult): Case {
     findExit(result) !== undefined;
   const main = hasCrashOrWrongOutput ? undefined : findMainCause(causes);
 
-  const problem = findFirstProblem(result);
+  // The `check` is empty unless a checker has found the problem.
+  const problem: Case["problem"] = { check: "", ...findFirstProblem(result) };
   const operations = lookUpOperations(
     history,
     selectFailed(problem, subject.table),
@@ -81,13 +82,6 @@ export function buildCase(result: TestResult): Case {
   return { ...run, result, causes, main, trail, copies, refusals, owners };
 }
 
-/** Returns the problem with which the verdict starts. Its `check` is empty unless a checker has found it. */
-function findFirstProblem(result: TestResult): Case["problem"] {
-  const first = result.rejections[0] ?? listProblems(result)[0] ??
-    result.hints[0];
-  return { check: "", ...first };
-}
-
 /**
  * Returns the first cause that concerns the failure. A cause of last resort
  * counts only if there is no other.
@@ -107,6 +101,14 @@ function findMainCause(causes: readonly AnyCause[]): AnyCause | undefined {
 export function provenCause(result: TestResult): AnyCause["kind"] | undefined {
   const kind = listCauses(result).find(isProven)?.kind;
   return kind === undefined ? undefined : ALL_RULES[kind].shrinksTo ?? kind;
+}
+
+/** Whether a run proves a kind of cause. Any run does if the kind is `undefined`. */
+export function keepsCause(
+  result: TestResult,
+  cause: string | undefined,
+): boolean {
+  return cause === undefined || provenCause(result) === cause;
 }
 
 /** Whether a cause explains the failure, rather than being a hint or an observation. */

@@ -10,25 +10,22 @@ import { isNeverAnswered } from "../runner/resend.ts";
 import type { TestResult } from "../runner/result.ts";
 import { SAMPLES_CHECK } from "../runner/samples/workload_samples.ts";
 import { findCrash } from "./analysis/node_error.ts";
-import {
-  findSilentNode,
-  listProblems,
-  toFailureKey,
-  withoutNumbers,
-} from "./analysis/problems.ts";
+import { findSilentNode, listProblems } from "./analysis/problems.ts";
 import { findLockWaits, findTellingStacks } from "./analysis/stuck.ts";
 import type { CheckedLimit, Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
+import { type FailureIdentity, identifyFailure } from "./failure_identity.ts";
 
 /** The kind of source lines that explain a cause, such as "senders" or "stuck". */
 type SourceToShow = typeof ALL_RULES[keyof typeof ALL_RULES]["sourceToShow"];
 
 /** The way in which a run fails. It decides which source lines a repeat looks for. */
 export interface Symptoms {
-  /** Runs that fail in the same way have the same key. */
-  key: string;
-  /** For a wrong result: the key that the run would have if its cause only collected evidence. */
-  unexplainedKey?: string;
+  /**
+   * The failure that a repeat must share. A flood, a silence or a missed limit has
+   * a kind of its own, because its first problem varies between runs.
+   */
+  failure: FailureIdentity;
   /** Whether the nodes sent too many messages. */
   isFlood?: boolean;
   /** Whether something may have failed to happen, such as a retry, or the check that ends a flood. */
@@ -67,11 +64,7 @@ export function findSymptoms(
 function describeFailure(run: Case, summary: Summary): Symptoms | undefined {
   const { result } = run;
   const { outcome, rejections, looping } = result;
-  const crash = findCrash(result);
-  if (crash) {
-    // With an observer, Node.js adds a column to the place of some errors.
-    return { key: `crash ${withoutNumbers(crash.text).replaceAll(":0", "")}` };
-  }
+  if (findCrash(result)) return { failure: identifyFailure(result) };
   const deadlocked = result.stacks?.find(({ isDeadlocked }) => isDeadlocked);
   if (deadlocked) return describeSilence(deadlocked.node, result);
   const sourceToShow = chooseSourceToShow(run);
@@ -80,9 +73,11 @@ function describeFailure(run: Case, summary: Summary): Symptoms | undefined {
   const hasManyMessages = run.table.messagesPerRequest >= STORM_PER_REQUEST;
   const isFlood = sourceToShow === "frequent" ||
     (isCutShort && hasManyMessages);
-  if (isFlood) return { key: "flood", isFlood, isOmission: true };
-  if (rejections.length > 0) return { key: toFailureKey(result) };
-  if (isCutShort && looping) return { key: "silence", silent: looping };
+  if (isFlood) return { failure: { kind: "flood" }, isFlood, isOmission: true };
+  if (rejections.length > 0) return { failure: identifyFailure(result) };
+  if (isCutShort && looping) {
+    return { failure: { kind: "silence" }, silent: looping };
+  }
 
   const silent = summary.stuck?.nodes[0] ?? findSilentNode(result);
   if (silent && sourceToShow === "stuck") {
@@ -110,21 +105,21 @@ function describeWrongResult(
   // A repeat observes only the nodes on the network, not those of the samples.
   if (problem.check === SAMPLES_CHECK) return undefined;
 
-  const keys = createKeys(run);
+  const failure = identifyFailure(result, findExplainingCause(run));
   const keepsCallback = problem.kind === "kept-callback";
   // The node did reply, so nothing is omitted, and nothing is stuck.
-  if (hasUnusableReply) return { ...keys, isOmission: false, keepsCallback };
+  if (hasUnusableReply) return { failure, isOmission: false, keepsCallback };
   // If the cause blames messages that were sent, their senders are the evidence.
   const blamesSenders = chooseSourceToShow(run) === "senders";
   const isOmission = !blamesSenders &&
     traitsOf(problem).isOmission === true;
-  return { ...keys, isOmission, keepsCallback, ...findFinalSilence(result) };
+  return { failure, isOmission, keepsCallback, ...findFinalSilence(result) };
 }
 
 function describeMissedLimits(missed: readonly CheckedLimit[]): Symptoms {
   return missed.some(({ figure }) => figure === "messagesPerOperation")
-    ? { key: "message limit", isFlood: true }
-    : { key: "latency limit", isSlow: true };
+    ? { failure: { kind: "message limit" }, isFlood: true }
+    : { failure: { kind: "latency limit" }, isSlow: true };
 }
 
 /**
@@ -135,25 +130,16 @@ function describeMissedLimits(missed: readonly CheckedLimit[]): Symptoms {
 function describeSilence(silent: string, result: TestResult): Symptoms {
   const { looping } = result;
   return {
-    key: "silence",
+    failure: { kind: "silence" },
     silent: looping ?? silent,
     isOmission: !looping,
     waitsForLock: !looping && findLockWaits(result, silent) !== undefined,
   };
 }
 
-/** Returns the keys of a wrong result. */
-function createKeys(
-  { result, problem, main: cause }: Case,
-): Pick<Symptoms, "key" | "unexplainedKey"> {
-  const unexplainedKey = `${problem.kind} ${toFailureKey(result)}`;
-  if (!cause) return { key: `no-cause ${unexplainedKey}`, unexplainedKey };
-  // A cause without a label only collects evidence, and explains nothing.
-  const isUnexplained = ALL_RULES[cause.kind].label === undefined;
-  const key = isUnexplained
-    ? unexplainedKey
-    : `${cause.kind} ${unexplainedKey}`;
-  return { key, unexplainedKey };
+/** Returns the kind of the main cause. A cause without a label only collects evidence, and explains nothing. */
+function findExplainingCause({ main: cause }: Case): string | undefined {
+  return cause && ALL_RULES[cause.kind].label ? cause.kind : undefined;
 }
 
 /**
@@ -173,14 +159,4 @@ function findFinalSilence(
     silent: (locked ?? request).node,
     waitsForLock: locked !== undefined,
   };
-}
-
-/**
- * Whether two runs fail in the same way. Whether the messages prove a cause
- * varies between runs, so a cause that only collects evidence matches any other
- * cause of the same problem.
- */
-export function areAlike(a: Symptoms, b: Symptoms): boolean {
-  return a.key === b.key || a.key === b.unexplainedKey ||
-    b.key === a.unexplainedKey;
 }

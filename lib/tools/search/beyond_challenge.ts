@@ -6,10 +6,11 @@
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
+import { isFailingGrade } from "../diagnosis/analysis/ending.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { plural } from "../../util/plural.ts";
 import type { Engine, FlagChanges, Played } from "./engine.ts";
-import { failureKind, hasOnlyRaces } from "./judge.ts";
+import { hasOnlyRaces } from "./judge.ts";
 import { Seeds } from "./seeds.ts";
 
 /** The number of seeds that are tried within the challenge's limits. */
@@ -188,7 +189,7 @@ async function passesWithOnlyPartitions(
     cut: { ...cut, faults },
     demands,
   });
-  return failureKind(result) === undefined && result.failure === undefined;
+  return !isFailingGrade(result.outcome) && result.failure === undefined;
 }
 
 /** The result of the seeds within a challenge. */
@@ -219,7 +220,9 @@ async function searchWithin(
   const { passed, failed, onlyRaced } = seeds;
   const hasBrokenCheck = failed.length > onlyRaced;
   if (hasBrokenCheck) {
-    if (!shown || !failureKind(shown.result)) return { outcome: "unknown" };
+    if (!shown || !isFailingGrade(shown.result.outcome)) {
+      return { outcome: "unknown" };
+    }
     // An election run has more than partitions: it also holds back messages.
     if (shown.options.forcesElections) return { outcome: "unknown" };
     return { outcome: "failed", seed: shown.seed };

@@ -173,22 +173,6 @@ function findStuckNode(history: readonly HistoryEntry[]): Finding[] {
   }];
 }
 
-/**
- * Returns a key that failures of the same kind share, or `undefined` if the
- * judged run has not failed.
- */
-export function failureKind(result: TestResult): string | undefined {
-  const { outcome, findings, rejections, history } = result;
-  if (outcome === "valid" || outcome === "unknown") return undefined;
-  const rejected = rejections.find(({ kind }) => kind === "invalid-output");
-  // A reply to a client that has given up is well-formed, but too late.
-  if (rejected) return rejected.goneClient ? "overdue-reply" : "invalid-output";
-  const failed = findings.find((finding) => finding.outcome === "fail");
-  if (failed) return `${failed.check}/${failed.kind}`;
-  // The run has ended early, either before its first request or after it.
-  return history.length === 0 ? "set-up" : "crash";
-}
-
 /** Whether a run has not passed, for a reason other than a data race. */
 export function breaksCheck(result: TestResult): boolean {
   return result.outcome !== "valid" && !hasOnlyRaces(result);

@@ -2,7 +2,7 @@
  * The steps of `gyre sim`: play seeds until a run fails, repeat that run,
  * shrink it, and compare it with runs within the limits of the challenge.
  */
-import { provenCause } from "../diagnosis/case.ts";
+import { keepsCause, provenCause } from "../diagnosis/case.ts";
 import { strictText } from "../diagnosis/words/gap_words.ts";
 import type {
   SearchFacts,
@@ -20,6 +20,7 @@ import {
 } from "../diagnosis/analysis/reservations.ts";
 import type { SearchWords } from "../diagnosis/examine.ts";
 import { type Statement, statementLines } from "../diagnosis/words/note.ts";
+import { failsInSameWay } from "../diagnosis/failure_identity.ts";
 import { findKnownFix } from "../languages/runtimes.ts";
 import type { TestResult } from "../runner/result.ts";
 import { plural } from "../../util/plural.ts";
@@ -38,8 +39,7 @@ import type {
   Smallest,
   Statistics,
 } from "./engine.ts";
-import { failureKind, hasOnlyRaces } from "./judge.ts";
-import { keepsCause } from "./same_failure.ts";
+import { hasOnlyRaces } from "./judge.ts";
 import {
   describeElections,
   describePass,
@@ -376,7 +376,7 @@ export class Search {
     // Slow runs and runs in real time aren't played again before shrinking.
     if (this.#context.engine.isRealTime || chosen.isSlow) return true;
     return replay !== undefined &&
-      failureKind(replay) === failureKind(chosen.result);
+      failsInSameWay(chosen.result, replay, "check");
   }
 
   /**

@@ -9,7 +9,7 @@ import { errorMessage } from "../../util/describe_error.ts";
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
 import { hadFlood } from "../diagnosis/case.ts";
 import { type EndedRun, examine, type Failed } from "../diagnosis/examine.ts";
-import { areAlike } from "../diagnosis/symptoms.ts";
+import { isSameFailure } from "../diagnosis/failure_identity.ts";
 import type { Source } from "../languages/runtime.ts";
 import { UnbuiltProgram } from "../languages/shared/program_errors.ts";
 import { InterruptedBuild } from "../languages/shared/toolchain.ts";
@@ -203,7 +203,8 @@ export function examineRepeat(
   }
   // A flood of messages in real time can end in any kind of failure. Its repeat
   // is stopped before that, so it only has to flood too.
-  const isAlike = areAlike(symptoms, first.symptoms) ||
+  const isAlike =
+    isSameFailure(first.symptoms.failure, symptoms.failure, "kind") ||
     (symptoms.isFlood && hadFlood(first));
   if (!isAlike) throw new NoLines({ kind: "other-failure" });
   if (!run.processes.some(({ report }) => report)) {

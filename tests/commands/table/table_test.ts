@@ -464,7 +464,7 @@ Deno.test("watch: the last line counts the latest result of each row, the worst 
     }) as const;
   const mistake = {
     ...step("5a"),
-    ending: { ...plainEnding("unknown"), failureKind: "lost" },
+    ending: { ...plainEnding("unknown"), failure: { kind: "", cause: "lost" } },
   };
   const results = [
     step("1", "invalid"),

@@ -1,10 +1,9 @@
 /** The symptoms that a repeat must share with a failed run. */
 import { assertEquals } from "@std/assert";
+import type { AnyCause } from "../../../lib/testing/causes/detectors/cause.ts";
 import type { CheckedLimit } from "../../../lib/tools/diagnosis/analysis/summary.ts";
-import {
-  areAlike,
-  findSymptoms,
-} from "../../../lib/tools/diagnosis/symptoms.ts";
+import { findSymptoms } from "../../../lib/tools/diagnosis/symptoms.ts";
+import { isSameFailure } from "../../../lib/tools/diagnosis/failure_identity.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import type { Script } from "../../support/explain/scripted_run.ts";
 import { examined } from "../../support/diagnosis/diagnosed.ts";
@@ -41,11 +40,11 @@ Deno.test("symptoms: a clearly missed limit is a flood or slowness", () => {
       limits: [{ figure, value: 9, limit: 1, met: false, ...facts }],
     });
   assertEquals(after("messagesPerOperation"), {
-    key: "message limit",
+    failure: { kind: "message limit" },
     isFlood: true,
   });
   assertEquals(after("medianLatencyMs"), {
-    key: "latency limit",
+    failure: { kind: "latency limit" },
     isSlow: true,
   });
   assertEquals(after("medianLatencyMs", { doubtful: true }), undefined);
@@ -54,12 +53,12 @@ Deno.test("symptoms: a clearly missed limit is a flood or slowness", () => {
 
 Deno.test("symptoms: a run that was cut short has a flood or a loop", () => {
   assertEquals(symptomsIn({ outcome: "unknown", messagesBetweenNodes: 100 }), {
-    key: "flood",
+    failure: { kind: "flood" },
     isFlood: true,
     isOmission: true,
   });
   assertEquals(symptomsIn({ outcome: "unknown", looping: "n1" }), {
-    key: "silence",
+    failure: { kind: "silence" },
     silent: "n1",
   });
 });
@@ -70,7 +69,7 @@ Deno.test("symptoms: a missing reply is a silence, unless another node loops", (
     causes: [],
   };
   const silence = {
-    key: "silence",
+    failure: { kind: "silence" },
     silent: "n0",
     isOmission: true,
     waitsForLock: false,
@@ -94,7 +93,7 @@ Deno.test("symptoms: a node that its runtime found deadlocked is silent, though 
     isDeadlocked: true as const,
   }];
   assertEquals(symptomsIn({ findings: [finding()], causes: [], stacks }), {
-    key: "silence",
+    failure: { kind: "silence" },
     silent: "n1",
     isOmission: true,
     waitsForLock: true,
@@ -154,17 +153,19 @@ Deno.test("symptoms: a wrong result also names a node that missed its final requ
   assertEquals(silenceWith({ stacks: [lockedStacks("n2")] }), ["n2", true]);
 });
 
-Deno.test("symptoms: only two different causes tell runs apart", () => {
-  const caused = (key: string) => ({ key, unexplainedKey: "plain" });
-  const others = [caused("lost"), caused("plain"), caused("stale")];
-  assertEquals(others.map((other) => areAlike(caused("lost"), other)), [
-    true,
-    true,
-    false,
-  ]);
-  assertEquals(others.map((other) => areAlike(other, caused("lost"))), [
-    true,
-    true,
-    false,
-  ]);
+Deno.test("symptoms: a cause that only collects evidence matches any other", () => {
+  const run = examined(resultOf(echo, { findings: [finding()], causes: [] }));
+  const failureWith = (kind: AnyCause["kind"]) => {
+    const main = { kind } as AnyCause;
+    return findSymptoms({ ...run, main }, run.summary)!.failure;
+  };
+  const others = (["overwrite", "operations", "stale-read"] as const).map(
+    failureWith,
+  );
+  assertEquals(
+    others.map((other) =>
+      isSameFailure(failureWith("overwrite"), other, "kind")
+    ),
+    [true, true, false],
+  );
 });

@@ -1,15 +1,12 @@
 import { assertEquals } from "@std/assert";
 import type { Rejection } from "../../../lib/tools/runner/network.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
-import {
-  type Demands,
-  failureKind,
-  judged,
-} from "../../../lib/tools/search/judge.ts";
+import { type Demands, judged } from "../../../lib/tools/search/judge.ts";
 import {
   differenceLines,
   isSameRun,
 } from "../../../lib/tools/search/short_run.ts";
+import { listProblems } from "../../../lib/tools/diagnosis/analysis/problems.ts";
 import {
   faultOf,
   historyOf,
@@ -32,8 +29,14 @@ const STUCK = historyOf({ ...SILENT, node: "n1" }, {}, SILENT, {
 
 const judge = (result: Partial<TestResult>, demands: Partial<Demands> = {}) =>
   judged(resultOf(result), { strict: false, ...demands });
-const kindOf = (result: Partial<TestResult>, demands?: Partial<Demands>) =>
-  failureKind(judge(result, demands));
+
+/** Names the first check that a judged run fails. */
+function kindOf(result: Partial<TestResult>, demands?: Partial<Demands>) {
+  const run = judge(result, demands);
+  if (run.outcome === "valid") return undefined;
+  const [problem] = listProblems(run);
+  return `${problem?.check}/${problem?.kind}`;
+}
 
 Deno.test("a short run needs no verdict of each check, and a success only of the demanded type", () => {
   const findings = [{ ...WRONG, outcome: "unknown" }, {
@@ -141,22 +144,18 @@ Deno.test("the first data race fails a run that breaks no check, or in which onl
   assertEquals([outcome, history], ["valid", STUCK]);
 });
 
-Deno.test("failures differ in kind by their output, and by whether a request was sent", () => {
-  assertEquals(kindOf({ rejections: [REJECTED] }), "invalid-output");
+Deno.test("an invalid line fails a short run, and a run that has ended early keeps its outcome", () => {
+  const runs: Partial<TestResult>[] = [
+    { rejections: [REJECTED] },
+    { rejections: [{ ...REJECTED, goneClient: "c1" }] },
+    { rejections: [{ ...REJECTED, kind: "misread-output" }] },
+    { outcome: "failed", failure: "" },
+    { outcome: "unknown", failure: "" },
+  ];
   assertEquals(
-    kindOf({ rejections: [{ ...REJECTED, goneClient: "c1" }] }),
-    "overdue-reply",
+    runs.map((run) => judge(run).outcome),
+    ["invalid", "invalid", "valid", "failed", "unknown"],
   );
-  assertEquals(
-    kindOf({ rejections: [{ ...REJECTED, kind: "misread-output" }] }),
-    undefined,
-  );
-  assertEquals(kindOf({ outcome: "failed", failure: "" }), "set-up");
-  assertEquals(
-    kindOf({ outcome: "failed", failure: "", history: STUCK }),
-    "crash",
-  );
-  assertEquals(kindOf({ outcome: "unknown", failure: "" }), undefined);
 });
 
 Deno.test("a second run differs in its outcome, or in the text or the time of a message", () => {

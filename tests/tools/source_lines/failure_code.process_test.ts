@@ -247,7 +247,7 @@ test("lines: a flood gets its frequent lines instead of those of single messages
   assertEquals(linesOf(run).frequent, []);
   const { sent, frequent } = linesOf({
     ...run,
-    symptoms: { key: "", isFlood: true },
+    symptoms: { failure: { kind: "" }, isFlood: true },
   });
   assertEquals(sent, []);
   assertEquals(
@@ -272,7 +272,7 @@ test("lines: a rejected line is blamed instead of the marked messages, unless th
   } as unknown as Repeat;
   assertEquals(sendsOf(rejected), ["rejected: send(request, ok)"]);
   assertEquals(
-    sendsOf({ ...rejected, symptoms: { key: "", isSlow: true } }),
+    sendsOf({ ...rejected, symptoms: { failure: { kind: "" }, isSlow: true } }),
     sendsOf(run),
   );
 });

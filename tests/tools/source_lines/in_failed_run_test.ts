@@ -126,7 +126,7 @@ Deno.test("repeat: only a stuck node needs its stacks", async () => {
   const wanted = (symptoms: object) =>
     Object.entries(
       chooseObservations({
-        first: { ...first, symptoms: { key: "", ...symptoms } },
+        first: { ...first, symptoms: { failure: { kind: "" }, ...symptoms } },
       }),
     )
       .filter(([, isWanted]) => isWanted).map(([name]) => name);

@@ -157,7 +157,7 @@ test("repeat: one that misses a limit again doesn't pass because Gyre has lagged
     processes: [{ report: {} } as ObservedProcess],
     printed: [],
   });
-  assertEquals(symptoms.key, "message limit");
+  assertEquals(symptoms.failure.kind, "message limit");
 });
 
 test("repeat: an error is reported with its first line that says something", () => {

@@ -90,8 +90,8 @@ export function endingOfProgram(result: CommandResult): Ending {
 }
 
 /** Whether a run has failed, or has no verdict but a proven cause. */
-export function isFinding({ grade, failureKind }: Ending): boolean {
-  if (grade === "unknown") return failureKind !== undefined;
+export function isFinding({ grade, failure }: Ending): boolean {
+  if (grade === "unknown") return failure?.cause !== undefined;
   return isFailingGrade(grade);
 }
 

@@ -6,6 +6,7 @@
  * A reservation is a fact that weakens a pass, such as a missing reply.
  */
 import type { Caveats } from "../../languages/runtime.ts";
+import type { FailureIdentity } from "../failure_identity.ts";
 import {
   byImportance,
   listBuildWarnings,
@@ -26,11 +27,8 @@ export interface Ending {
   grade: Grade;
   /** The reservations, by importance. A run that did not pass can have only "old-build". */
   reservations: readonly Reservation[];
-  /**
-   * A key for grouping failures. It names the cause, or the symptom if the
-   * cause is unknown.
-   */
-  failureKind?: string | undefined;
+  /** The identity of a run's failure, with the cause that its verdict names. */
+  failure?: FailureIdentity;
 }
 
 /** Whether a grade says that the program has failed. A run without a verdict has not. */

@@ -3,6 +3,8 @@
  * time. A seed determines a whole run, and a cut keeps only a part of that run.
  */
 import { sizeText } from "../../diagnosis/words/remarks.ts";
+import { keepsCause } from "../../diagnosis/case.ts";
+import { failsInSameWay } from "../../diagnosis/failure_identity.ts";
 import { WorkloadError } from "../../modules/workload_error.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { SCRIPT_FAULTS } from "../../runner/script.ts";
@@ -21,7 +23,6 @@ import {
   type WarmUp,
 } from "../engine.ts";
 import type { Demands } from "../judge.ts";
-import { failsInSameWay } from "../same_failure.ts";
 import { rangesText } from "../ranges_text.ts";
 import { isStall, WorkerError } from "../watched_worker.ts";
 import { cutRun, listKeptParts } from "./cut_run.ts";
@@ -142,7 +143,8 @@ export class ProgramEngine implements Engine {
   ): Promise<Smallest> {
     const whole = await this.#source.draw(original.seed);
     const isAlike = (result: TestResult) =>
-      failsInSameWay(result, original, cause);
+      failsInSameWay(original.result, result, "evidence") &&
+      keepsCause(result, cause);
     const untilMs = performance.now() + maxMs;
     const isLate = () => performance.now() >= untilMs;
     const attempt = async (

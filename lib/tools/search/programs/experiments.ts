@@ -7,13 +7,14 @@ import {
   findDeadThread,
   hasStack,
 } from "../../diagnosis/analysis/node_error.ts";
+import { failsInSameWay } from "../../diagnosis/failure_identity.ts";
 import type {
   ExperimentPlan,
   ExperimentRecord,
 } from "../../process/lock_experiment.ts";
 import { inTurn } from "../../runner/in_turn.ts";
 import type { Cut, Played } from "../engine.ts";
-import { failureKind, hasOnlyRaces } from "../judge.ts";
+import { hasOnlyRaces } from "../judge.ts";
 import { cutRun } from "./cut_run.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import type { Play } from "./play_run.ts";
@@ -163,7 +164,7 @@ export class Experiments {
     const { result, logs, record } = await this.#play(experiment, demands);
     // Without a record, the program has no threads that Gyre can hold up.
     if (record === undefined) throw new NoSwitch();
-    const fails = failureKind(result) === failureKind(original);
+    const fails = failsInSameWay(original, result, "check");
     const wasHeld = variant.action === "hold" && record.waits.length > 0;
     // Printing a stack may end a node, so that failure proves nothing.
     if (fails && !wasHeld && variant.action !== "print") throw new NoSwitch();

@@ -4,6 +4,8 @@
  * run while the other runs are stopped.
  */
 import { sizeText } from "../../diagnosis/words/remarks.ts";
+import { keepsCause } from "../../diagnosis/case.ts";
+import { failsInSameWay } from "../../diagnosis/failure_identity.ts";
 import { system } from "../../system/system.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { mayBeDelay } from "../delays.ts";
@@ -18,8 +20,7 @@ import {
   unlessDropped,
   type WarmUp,
 } from "../engine.ts";
-import { breaksCheck, failureKind, judged } from "../judge.ts";
-import { failsInSameWay } from "../same_failure.ts";
+import { breaksCheck, judged } from "../judge.ts";
 import { cutRun, listKeptParts } from "../programs/cut_run.ts";
 import type { RunSpace } from "../programs/draw_run.ts";
 import {
@@ -142,8 +143,9 @@ export class RealTimeEngine implements Engine {
     const untilMs = performance.now() + maxMs;
     const isOver = () => performance.now() >= untilMs || signal.aborted;
     const { seed, demands } = original;
-    const isAlike = (run: Played) =>
-      failsInSameWay(run.result, original, cause);
+    const isAlike = ({ result }: Played) =>
+      failsInSameWay(original.result, result, "evidence") &&
+      keepsCause(result, cause);
     const best = await shrinkAtOnce(whole, original, {
       isOver,
       attempt: async (cut, isWanted) => {
@@ -259,9 +261,7 @@ function needsRepeat({ result, options }: Played): boolean {
 }
 
 function failsLike({ result }: Played): (other: Played) => boolean {
-  return (other) =>
-    other.result.outcome === result.outcome &&
-    failureKind(other.result) === failureKind(result);
+  return (other) => failsInSameWay(result, other.result, "check");
 }
 
 function withRepeats(run: ProgramRun, repeats: readonly Played[]): ProgramRun {

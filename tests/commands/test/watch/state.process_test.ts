@@ -32,7 +32,10 @@ test("watch: a challenge counts as failed until both its search and its test hav
       ["test", plainEnding("valid"), false],
       ["search", undefined, false],
       ["search", plainEnding("valid"), true],
-      ["search", { ...plainEnding("unknown"), failureKind: "a cause" }, false],
+      ["search", {
+        ...plainEnding("unknown"),
+        failure: { kind: "", cause: "a cause" },
+      }, false],
       ["search", plainEnding("unknown"), true],
       [
         "test",

@@ -22,7 +22,7 @@ import { mark } from "../../../support/source/sources.ts";
 import { failure, note } from "../../../support/report/story_parts.ts";
 
 const FAILED = resultWith("invalid", {
-  ending: { ...plainEnding("invalid"), failureKind: "lost" },
+  ending: { ...plainEnding("invalid"), failure: { kind: "lost" } },
   summary: "a value is lost",
   lines: ["verdict", "details"],
 });
@@ -107,9 +107,9 @@ test("verdict: if only source follows the opening, all of the opening is repeate
 });
 
 test("watch: only a failure of another kind pushes the search's finding off the screen", async () => {
-  const below = (grade: "valid" | "unknown" | "invalid", failureKind: string) =>
+  const below = (grade: "valid" | "unknown" | "invalid", kind: string) =>
     printed(
-      { ...FAILED, ending: { ...plainEnding(grade), failureKind } },
+      { ...FAILED, ending: { ...plainEnding(grade), failure: { kind } } },
       {},
       FAILED,
     );

@@ -53,7 +53,7 @@ Deno.test("watch: a proven cause counts without a verdict, and an error of Gyre 
     return lastLine([step], (text) => text).replace(/.*Test: /, "");
   };
   const unknown = resultWith("unknown");
-  const ending = { ...unknown.ending, failureKind: "a cause" };
+  const ending = { ...unknown.ending, failure: { kind: "", cause: "a cause" } };
   const error = errorResult("failed", "", "the disk is full");
   assertEquals(
     [

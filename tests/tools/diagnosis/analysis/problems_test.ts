@@ -1,5 +1,4 @@
 /** The problems, stuck nodes, silences and remedies in a result. */
-import { notEqual } from "node:assert";
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../../../lib/testing/checkers/history.ts";
 import {
@@ -10,7 +9,6 @@ import {
 import {
   findSilentNode,
   listProblems,
-  toFailureKey,
 } from "../../../../lib/tools/diagnosis/analysis/problems.ts";
 import { findRemedy } from "../../../../lib/tools/diagnosis/analysis/remedies.ts";
 import { findSilences } from "../../../../lib/tools/diagnosis/analysis/silences.ts";
@@ -95,20 +93,6 @@ Deno.test("problems: a logged error counts only if a reply is missing, and prefe
     loggedWith({ kind }, { threadError: { node: "n0", atMs: 0, text: "c" } }),
     undefined,
   );
-});
-
-Deno.test("problems: the nature of a failure ignores numbers, but not the types in a malformed reply", () => {
-  const ofCrash = (text: string) =>
-    toFailureKey(resultOf(undefined, crashed(text)));
-  assertEquals(ofCrash("at 0xc0f, line 12"), ofCrash("at 0xab, line 3"));
-  notEqual(ofCrash("nil map"), ofCrash("nil pointer"));
-  const ofReply = (value: unknown) =>
-    toFailureKey(
-      resultOf(undefined, {
-        rejections: [rejection({ kind: "malformed-reply", values: [value] })],
-      }),
-    );
-  assertEquals(new Set(["a", "b", null, {}].map(ofReply)).size, 3);
 });
 
 Deno.test("problems: a dead thread is suspect only in a failed run of a search without wrong output", () => {

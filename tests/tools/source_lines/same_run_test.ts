@@ -1,6 +1,5 @@
 /** The comparison of a repeat with its failed run. */
 import { assertEquals } from "@std/assert";
-import { areAlike } from "../../../lib/tools/diagnosis/symptoms.ts";
 import { matchMessages } from "../../../lib/tools/source_lines/same_run.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 
@@ -19,22 +18,4 @@ Deno.test("two runs match in any order of their senders, but only if they lost t
   assertEquals(matchMessages(first, run(["n1", "n0"], "n0")), [1, 0]);
   assertEquals(matchMessages(first, run(["n0", "n1"], "n1")), undefined);
   assertEquals(matchMessages(first, run(["n0", "n1"])), undefined);
-});
-
-Deno.test("two failures are alike unless their problems or their proven causes differ", () => {
-  const of = (problem: string, cause = "operations") => ({
-    key: `${problem} ${cause}`,
-    unexplainedKey: `${problem} operations`,
-  });
-  const overwrite = of("duplicate", "overwrite");
-  const others = [
-    overwrite,
-    of("duplicate"),
-    of("duplicate", "stale-read"),
-    of("wrong-order"),
-    { key: "flood" },
-  ];
-  const expected = [true, true, false, false, false];
-  assertEquals(others.map((other) => areAlike(overwrite, other)), expected);
-  assertEquals(others.map((other) => areAlike(other, overwrite)), expected);
 });
