@@ -2,9 +2,8 @@
  * Checks Raft's safety properties. Section numbers refer to the Raft paper
  * (Ongaro and Ousterhout, 2014).
  */
-import type { Entry, Member, Snapshot } from "../../protocols/raft/messages.ts";
+import type { Entry, Member } from "../../protocols/raft/messages.ts";
 import type { PendingRead, Raft } from "../../protocols/raft/raft.ts";
-import { show } from "../../core/rpc/message.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import { stringifyJson } from "../../util/json.ts";
 
@@ -59,7 +58,6 @@ interface MemberState extends LogEnd {
   /** The log's entries, by index. */
   entries: Entry[];
   commitIndex: number;
-  snapshot: Snapshot | undefined;
   /**
    * Maps each pending read to the cluster's commit index at the time of its
    * request.
@@ -78,7 +76,6 @@ function createMemberState(): MemberState {
     lastTerm: 0,
     lastIndex: 0,
     commitIndex: 0,
-    snapshot: undefined,
     requiredIndexByRead: new Map(),
     answeredReads: [],
   };
@@ -121,8 +118,6 @@ export class RaftChecker {
   readonly #lastSeenStates: WeakMap<Raft, MemberState> = new WeakMap();
   /** A cache of the entries' JSON. */
   readonly #jsonCache: WeakMap<Entry, string> = new WeakMap();
-  /** The data of the first snapshot seen at each log index. */
-  readonly #snapshotDataByIndex: Map<number, string> = new Map();
 
   /**
    * Checks the cluster after a step.
@@ -146,7 +141,7 @@ export class RaftChecker {
   #checkMember(raft: Raft): void {
     const lastSeen = getOrInsert(this.#lastSeenStates, raft, createMemberState);
     const committedBefore = this.#committed.length;
-    const { currentTerm: term, votedFor, log, id } = raft;
+    const { currentTerm: term, votedFor } = raft;
     const isLeader = raft.role === "leader";
     if (lastSeen.term !== term || lastSeen.votedFor !== votedFor) {
       this.#checkSingleVote(raft);
@@ -154,13 +149,9 @@ export class RaftChecker {
     }
     this.#checkLog(raft, lastSeen);
     this.#checkCommitted(raft, lastSeen);
-    if (log.snapshot !== lastSeen.snapshot) {
-      this.#checkSnapshot(id, log.snapshot);
-    }
     if (isLeader && !stillLeads(raft, lastSeen)) this.#checkNewLeader(raft);
     this.#checkFollower(raft);
     this.#checkReads(raft, lastSeen, committedBefore);
-    lastSeen.snapshot = log.snapshot;
     lastSeen.term = term;
     lastSeen.isLeader = isLeader;
     lastSeen.votedFor = votedFor;
@@ -348,17 +339,6 @@ export class RaftChecker {
         reads.map((read) => [read, requiredIndex(read)]),
       );
     }
-  }
-
-  /** Checks that all snapshots of the same index are equal. */
-  #checkSnapshot(id: Member, { index, data }: Snapshot): void {
-    const firstSeen = getOrInsert(this.#snapshotDataByIndex, index, () => data);
-    if (data === firstSeen) return;
-    const difference = `${show(data)}, not ${show(firstSeen)}`;
-    this.#recordViolation(
-      "state-machine-safety",
-      `${id}'s state at index ${index} differs from another member's: ${difference}`,
-    );
   }
 
   /**

@@ -8,6 +8,7 @@ import {
   type StateMachine,
 } from "../../../../lib/mod.ts";
 import {
+  raftChecks,
   Simulation,
   type SimulationOptions,
 } from "../../../../lib/testing/sim/mod.ts";
@@ -297,6 +298,22 @@ Deno.test("replicas: a pass says which commands were not compared, and why", asy
   assertEquals(await gapsWith(() => NaN), [
     "pass: the states were not compared after 12 of 12 commands, as 'save' fails",
   ]);
+});
+
+Deno.test("replicas: no check fails a machine whose saved text has another order after a restore", async () => {
+  const { outcome, reasons } = await simulate(
+    (own) => ({
+      read: () => own.state.numbers.length,
+      save: () => own.state.numbers.join(" "),
+      restore(text) {
+        const words = String(text).split(" ").filter(Boolean);
+        own.state = { numbers: words.map(Number).reverse() };
+      },
+    }),
+    { ...LATE_N2, checks: raftChecks() },
+    2,
+  );
+  assertEquals([outcome, reasons], ["pass", []]);
 });
 
 Deno.test("replicas: only the first difference is reported, even if a node applies several commands at once", async () => {
