@@ -54,7 +54,8 @@ export function wrongFigures(run: StoredRun): string[] {
       /# requests?,/,
       (count) =>
         +count ===
-          (kind === "test" || diagnosis.headline.includes("stopped serving")
+          (kind === "test" ||
+              /stopped serving|didn't serve/.test(diagnosis.headline)
             ? requests
             : history.filter(({ final, probe, follows }) =>
               !final && !probe && follows === undefined

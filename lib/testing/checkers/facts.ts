@@ -31,7 +31,7 @@
  * - `no-progress`: a healthy node did not answer the requests sent after the faults.
  *   That node is first in `nodes`; any others were unreachable during `period`.
  * - `no-recovery`: after forced elections, the cluster took no write and returned it
- *   during `period`, although the network was whole.
+ *   during `period`, although the network was whole, apart from the nodes in `cutOff`.
  * - `data-race`: a program's race detector reported a data race.
  * - `no-set-up`: a node did not answer `init`, or the workload's first request.
  * - `unsupported`: a node has no handler for a `type` of request.
@@ -163,6 +163,8 @@ export interface Facts {
   type?: string;
   /** The interval during which the problem lasted, in ms. */
   period?: { fromMs: number; untilMs: number };
+  /** The nodes that a partition isolated during `period`, if the check depends on that. */
+  cutOff?: readonly string[];
   /**
    * A human-readable description of a reply's defect that omits the node and
    * operation.

@@ -118,6 +118,11 @@ export class Chase {
   #requestCount = 0;
   #lastKey: number;
   #hasPassedProbe = false;
+  /**
+   * The latest minority without which the cluster has taken a write. If a node never
+   * catches up, no later write succeeds without another node, so it is in here.
+   */
+  #behind: readonly string[] = [];
 
   constructor(plan: ElectionPlan, cluster: ChasedCluster) {
     const roles = new Roles(cluster.nodeIds);
@@ -319,9 +324,13 @@ export class Chase {
 
   #request(step: ClientStep): void {
     const node = this.#roles.chooseReceiver(step);
-    if (!this.#roles.isCutOff(node)) this.#open.add(step);
+    const { cutOff } = this.#roles;
+    if (!cutOff.includes(node)) this.#open.add(step);
     this.#send({ request: step.request, node, step }, (entry) => {
-      this.#open.delete(step);
+      // A step is no longer open once the partition has changed.
+      const isInPartition = this.#open.delete(step) && cutOff.length > 0;
+      const isTaken = step.request.kind === "write" && entry?.status === "ok";
+      if (isInPartition && isTaken) this.#behind = cutOff;
       if (step.isFinal && entry) this.finalReads.push(entry);
     });
   }
@@ -347,10 +356,48 @@ export class Chase {
     const maxMs = mustSucceed
       ? this.#allowRecoveryMs()
       : PATIENCE.optionalProbe * this.#electionMs;
-    if (yield* this.#awaitService(step, maxMs)) this.#hasPassedProbe = true;
-    else if (mustSucceed) {
+    if (yield* this.#awaitService(step, maxMs)) {
+      this.#hasPassedProbe = true;
+      if (mustSucceed && step.needsCatchUp) yield* this.#demandCatchUp(step);
+    } else if (mustSucceed) {
       this.stall = { fromMs, untilMs: this.#nowMs };
     }
+  }
+
+  /**
+   * Demands that the cluster serves without as many nodes as it has done before, but
+   * with those that fell behind then. Without a leader's heartbeats to all nodes, some
+   * nodes may be spares that never store anything, so nothing is demanded.
+   */
+  *#demandCatchUp(step: ProbeStep): Waiting {
+    const behind = this.#behind;
+    this.#behind = []; // the demand is made only once
+    const hasHeartbeats = this.leadership.heartbeatType !== undefined;
+    if (behind.length === 0 || !hasHeartbeats) return;
+    const [cutOff = [], ...alternatives] = this.#roles.listOtherMinorities(
+      behind,
+    );
+    const fromMs = this.#nowMs;
+    this.#isolate(cutOff);
+    let hasServed = yield* this.#awaitService(step, this.#allowRecoveryMs());
+    const stall = {
+      fromMs,
+      untilMs: this.#nowMs,
+      partition: { behind, cutOff },
+    };
+    // A protocol may depend on one fixed node, even if that sends no heartbeats.
+    for (const others of alternatives) {
+      if (hasServed) break;
+      this.#isolate(others);
+      hasServed = yield* this.#awaitService(
+        step,
+        PATIENCE.recovery * this.#electionMs,
+      );
+    }
+    this.#isolate([]);
+    // The checks at the end of a run expect a cluster that serves with all its nodes.
+    if (hasServed) yield* this.#probe(step);
+    else this.stall = stall;
   }
 
   /**
@@ -366,7 +413,7 @@ export class Chase {
   /** Returns whether the cluster takes a write and returns it. */
   *#awaitService(step: ProbeStep, maxMs: number): Waiting<boolean> {
     const probe = new Probe({
-      nodeIds: this.#cluster.nodeIds,
+      nodeIds: this.#roles.listConnected(),
       electionMs: this.#electionMs,
       takeKey: () => ++this.#lastKey,
       send: (request, node, onEnded) =>

@@ -114,7 +114,7 @@ export function drawElectionPlan(
   writer.cut("nobody", AFTER_REPLIES);
   writer.probe();
   addFinalReads(writer);
-  writer.probe();
+  writer.probe({ needsCatchUp: true });
   return writer.plan;
 }
 

@@ -38,6 +38,8 @@ export interface ClientStep extends Timing {
  */
 export interface ProbeStep extends Timing {
   kind: "probe";
+  /** Whether the cluster must then also serve with the nodes that have fallen behind in its majority. */
+  needsCatchUp?: boolean;
 }
 
 /** A partition, which replaces the one before it. */

@@ -5,6 +5,7 @@ import type {
   ClientStep,
   CutStep,
   ElectionPlan,
+  ProbeStep,
   RestartStep,
   Step,
   Timing,
@@ -66,8 +67,8 @@ export class PlanWriter {
     this.#add({ kind: "request", request, to: "leader", isFinal: true }, waits);
   }
 
-  probe(): void {
-    this.#add({ kind: "probe" }, AFTER_REPLIES);
+  probe(options: Pick<ProbeStep, "needsCatchUp"> = {}): void {
+    this.#add({ kind: "probe", ...options }, AFTER_REPLIES);
   }
 
   cut(

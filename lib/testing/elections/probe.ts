@@ -1,4 +1,4 @@
-/** Tests whether a cluster on a healthy network takes a write, and returns it. */
+/** Tests whether a cluster takes a write, and returns it. */
 import type { HistoryEntry } from "../checkers/history.ts";
 import type { KeyRequest } from "./key_request.ts";
 import type { Waiting } from "./waits.ts";

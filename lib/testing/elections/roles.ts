@@ -42,6 +42,11 @@ export class Roles {
       .findLast((node) => node !== undefined && !this.isCutOff(node));
   }
 
+  /** The nodes that the present partition isolates. */
+  get cutOff(): readonly string[] {
+    return this.#cutOff;
+  }
+
   get hasVoter(): boolean {
     return this.#voters.size > 0;
   }
@@ -108,11 +113,25 @@ export class Roles {
     return preferred[isolates].slice(0, largestMinority);
   }
 
+  /**
+   * Returns minorities as large as `spared`, and without its nodes. Each further node
+   * is missing from one of them. The first one spares the leader.
+   */
+  listOtherMinorities(spared: readonly string[]): string[][] {
+    const others = this.#nodeIds.filter((node) => !spared.includes(node));
+    const sparesLeader = (minority: string[]) =>
+      Number(!minority.some((node) => node === this.leader));
+    // The cluster has more other nodes than spared ones, so one of these can always stay.
+    const candidates = others.slice(0, spared.length + 1);
+    return candidates.map((kept) => candidates.filter((node) => node !== kept))
+      .sort((a, b) => sparesLeader(b) - sparesLeader(a));
+  }
+
   /** Returns the node that gets a request, and remembers it. */
   chooseReceiver({ to, seed }: ClientStep): string {
     const random = new Random(seed, "nodes");
     const leader = this.leaderOrGuess(random);
-    const followers = this.#listConnected().filter((id) => id !== leader);
+    const followers = this.listConnected().filter((id) => id !== leader);
     const preferred = {
       "leader": leader,
       "follower": random.shuffle(followers)[0],
@@ -134,11 +153,11 @@ export class Roles {
 
   /** Returns the leader, or else any node that isn't cut off. */
   leaderOrGuess(random: Random): string {
-    const guess = random.pick(this.#listConnected()); // drawn always, to keep later draws the same
+    const guess = random.pick(this.listConnected()); // drawn always, to keep later draws the same
     return this.leader ?? guess;
   }
 
-  #listConnected(): string[] {
+  listConnected(): string[] {
     return this.#nodeIds.filter((node) => !this.isCutOff(node));
   }
 }

@@ -9,16 +9,23 @@ import {
   requestTypeOf,
 } from "../checkers/history.ts";
 
-/** A period in which a cluster on a healthy network served no probe. */
+/** A period in which a cluster served no probe. */
 export interface Stall {
   fromMs: number;
   untilMs: number;
+  /** Missing if the network was healthy. */
+  partition?: {
+    /** The nodes without which the cluster had served. They have returned since. */
+    behind: readonly string[];
+    cutOff: readonly string[];
+  };
 }
 
 /**
  * Returns the failure of a cluster that has stalled. It names one request for each way in which they failed.
  *
  * Promise: A cluster that served before the faults serves again once the network is whole.
+ * If it served without some nodes, it then also serves without as many others.
  * Source: docs/solutions/raft.md#recovery
  */
 export function checkRecovery(
@@ -26,18 +33,15 @@ export function checkRecovery(
   history: readonly HistoryEntry[],
 ): Finding[] {
   if (stall === undefined) return [];
-  const { fromMs, untilMs } = stall;
+  const { fromMs, untilMs, partition } = stall;
   const probes = history.filter(({ probe, invokedAt }) =>
-    probe && invokedAt >= fromMs
+    probe && invokedAt >= fromMs && invokedAt < untilMs
   );
   const byOutcome = groupBy(probes, describeOutcome);
   const counts = [...byOutcome]
     .map(([outcome, { length }]) => `${length} ${outcome}`);
   const seconds = Math.round((untilMs - fromMs) / 1000);
-  const text =
-    `the cluster stopped serving. In ${seconds} s on a healthy network, ${
-      joinWithAnd(counts)
-    }`;
+  const text = `${describeStall(partition, seconds)}, ${joinWithAnd(counts)}`;
   const examples = [...byOutcome.values()].map((entries) =>
     chooseExample(entries, probes[0]?.node)
   )
@@ -45,8 +49,20 @@ export function checkRecovery(
     // The diagnosis starts at the first one, and a silent node may be deadlocked.
     .sort((a, b) => Number(!a.unanswered) - Number(!b.unanswered));
   const period = { fromMs, untilMs };
-  const facts = problem("no-recovery", examples, text, { period });
+  const facts = problem("no-recovery", examples, text, {
+    period,
+    ...partition && { cutOff: partition.cutOff },
+  });
   return [{ check: "progress", outcome: "fail", ...facts }];
+}
+
+function describeStall(partition: Stall["partition"], seconds: number): string {
+  if (partition === undefined) {
+    return `the cluster stopped serving. In ${seconds} s on a healthy network`;
+  }
+  const behind = joinWithAnd(partition.behind);
+  const cutOff = joinWithAnd(partition.cutOff);
+  return `the cluster served without ${behind}, but after ${behind} had returned, it didn't serve without ${cutOff}. In ${seconds} s`;
 }
 
 /** Example: '"write" got error 11'. */

@@ -30,7 +30,12 @@ export interface ClusterOptions {
   /** Whether nodes answer the requests for votes, and the heartbeats. */
   hasAnswers?: boolean;
   /** Whether a connected node's reply is a success. */
-  serves?: (request: KeyRequest, node: string, nowMs: number) => boolean;
+  serves?: (
+    request: KeyRequest,
+    node: string,
+    nowMs: number,
+    cutOff: readonly string[],
+  ) => boolean;
   calmFromMs?: number;
   mustRecover?: boolean;
 }
@@ -85,7 +90,7 @@ export function play(
       note(`${request.kind} ${node}`);
       requests.push(request);
       if (cutOff.includes(node)) return;
-      const status = serves(request, node, time.nowMs) ? "ok" : "fail";
+      const status = serves(request, node, time.nowMs, cutOff) ? "ok" : "fail";
       time.after(replyMs, () => onEnded({ status } as HistoryEntry));
     },
     restart(node, onReady) {

@@ -219,13 +219,15 @@ export interface RepeatedKind {
   count: number;
 }
 
-/** The nodes' messages from `atMs` on, while the network was whole but no request succeeded. */
+/** The nodes' messages from `atMs` on, while no request succeeded. */
 export interface StalledTraffic extends Evidence {
   kind: "kept-sending";
+  /** The isolated nodes, whose messages aren't counted. Empty if the network was whole. */
+  cutOff: readonly string[];
   /** The most frequent kinds of messages from `countedFromMs` on. */
   repeated: readonly RepeatedKind[];
   countedFromMs: number;
-  /** The time of the last message between nodes, in ms. */
+  /** The time of the last message between nodes on a whole network, in ms. */
   lastMs: number | undefined;
 }
 

@@ -25,16 +25,21 @@ const MAX_KINDS = 4;
 export function findStalledTraffic(
   { problem, operations, history, table, isTruncated }: Subject,
 ): StalledTraffic | undefined {
-  const { kind, period, nodes: [node] = [] } = problem;
+  const { kind, period, cutOff = [], nodes: [node] = [] } = problem;
   if (kind !== "no-recovery" || !period || !node || isTruncated) {
     return undefined;
   }
   const { fromMs, untilMs } = period;
   const countedFromMs = Math.round((fromMs + untilMs) / 2);
-  const sent = table.internal.filter(({ sentMs }) => sentMs >= countedFromMs);
+  // Other partitions follow this one. A whole network lasts until the end of the run.
+  const endMs = cutOff.length > 0 ? untilMs : Infinity;
+  const isCounted = (ms: number) => ms >= countedFromMs && ms < endMs;
+  const sent = table.internal.filter(({ src, dest, sentMs }) =>
+    isCounted(sentMs) && !cutOff.includes(src) && !cutOff.includes(dest)
+  );
   // A rarer kind of message may only forward Gyre's own requests.
   const requestCount =
-    history.filter(({ invokedAt }) => invokedAt >= countedFromMs).length;
+    history.filter(({ invokedAt }) => isCounted(invokedAt)).length;
   const groups = [...groupBy(sent, toKindKey).values()]
     .filter((group) => group.length > Math.max(1, requestCount))
     .sort((a, b) => b.length - a.length)
@@ -46,9 +51,10 @@ export function findStalledTraffic(
     atMs: fromMs,
     operations,
     messages: repeated.map(({ example }) => example),
+    cutOff,
     repeated,
     countedFromMs,
-    lastMs: table.internal.at(-1)?.sentMs,
+    lastMs: cutOff.length > 0 ? undefined : table.internal.at(-1)?.sentMs,
   };
 }
 

@@ -27,12 +27,18 @@ export const STALL_RULES: Rules<StalledTraffic> = {
 };
 
 function describeTraffic(
-  { atMs, repeated, countedFromMs, lastMs }: StalledTraffic,
+  { atMs, cutOff, repeated, countedFromMs, lastMs }: StalledTraffic,
 ): Phrase[] {
-  const start = say`the network was whole from ${at(atMs)} on`;
+  const network = cutOff.length > 0
+    ? `a partition isolated ${joinWithAnd(cutOff)}`
+    : "the network was whole";
+  const start = say`${network} from ${at(atMs)} on`;
   if (repeated.length > 0) {
     const counts = repeated.map(describeKind).join("; ");
-    return say`${start}. After ${at(countedFromMs)}, ${counts}`;
+    const time = cutOff.length > 0
+      ? say`From ${at(countedFromMs)} to its end, among the other nodes`
+      : say`After ${at(countedFromMs)}`;
+    return say`${start}. ${time}, ${counts}`;
   }
   if (lastMs === undefined) return start;
   return say`${start}. The nodes sent each other their last message at ${

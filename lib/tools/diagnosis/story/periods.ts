@@ -118,9 +118,10 @@ function electionPeriods(result: TestResult, messages: Messages): Period[] {
     ),
   ]);
   // The messages of a failed recovery all come after the faults that led to it.
-  const hasStalled = listProblems(result)[0]?.kind === "no-recovery";
+  const [{ kind, period } = {}] = listProblems(result);
+  const stall = kind === "no-recovery" ? period : undefined;
   const candidates = faults.filter((fault) =>
-    hasStalled || relevant.has(fault)
+    stall ? fault.at < stall.untilMs : relevant.has(fault)
   );
   const middle = listMiddle(candidates);
   const shown = candidates.filter((fault) => !middle.includes(fault));

@@ -7,7 +7,7 @@ import { arrival, isUnanswered, operation } from "../queries.ts";
 import type { Message, Run } from "../run.ts";
 import { itemsOf } from "../texts.ts";
 import { PROOF_HEADLINES } from "./proofs.ts";
-import { STALL_HEADLINE } from "./stall.ts";
+import { CATCH_UP_HEADLINE, STALL_HEADLINE } from "./stall.ts";
 
 const CALL_ROLES = ["read", "write", "call", "last"];
 
@@ -164,6 +164,7 @@ export const EXAMPLES = {
       ),
       ...PROOF_HEADLINES,
       STALL_HEADLINE,
+      CATCH_UP_HEADLINE,
       // Any other headline may name operations and nodes, in any words.
       says("{headline}", (run, { headline }) => {
         const examples = examplesOf(run);

@@ -14,6 +14,34 @@ function isHealthyFrom(seconds: string, run: Run): boolean {
     );
 }
 
+/** Returns the partition that begins at a printed time, if it isolates just these nodes. */
+function findPartition(seconds: string, nodes: string, run: Run) {
+  const cutOff = itemsOf(nodes);
+  return run.events.find((one) =>
+    one.e === "fault" && isRounded(seconds, one.t / 1000) &&
+    isolates(one, cutOff, run)
+  );
+}
+
+function isolates({ drops }: Run["events"][0], cutOff: string[], run: Run) {
+  const others = run.nodes.filter((node) => !cutOff.includes(node));
+  return others.every((node) => `${Object(drops)[node]}` === `${cutOff}`);
+}
+
+/** Returns the partition that the note on a stall's messages names. */
+function findNamedPartition(run: Run) {
+  const [, nodes = "", seconds = ""] = run.story.notes.flatMap(({ text }) =>
+    /^a partition isolated (.+?) from ([\d.]+) s/.exec(text) ?? []
+  );
+  const fault = findPartition(seconds, nodes, run);
+  if (fault === undefined) return undefined;
+  return {
+    cutOff: itemsOf(nodes),
+    fromMs: fault.t,
+    untilMs: Number(fault.until),
+  };
+}
+
 /** Returns the requests since the network has healed, in a run whose headline has their period. */
 function listLastRequests(seconds: string, run: Run): Message[] {
   const endMs = Math.max(...run.messages.map(({ t }) => t));
@@ -34,12 +62,38 @@ function describeOutcome(request: Message): string {
   return `${type} got error ${request.reply.body.code}`;
 }
 
+function countOutcomes(requests: Message[]): string[] {
+  return [...Map.groupBy(requests, describeOutcome)]
+    .map(([outcome, { length }]) => `${length} ${outcome}`);
+}
+
+export const CATCH_UP_HEADLINE: Check = says(
+  "the cluster served without {behind}, but after {returned} had returned, it didn't serve without {absent}. In {time} s, {list}",
+  (run, { behind, absent, returned, time, list }) => {
+    const partition = findNamedPartition(run);
+    if (partition === undefined || returned !== behind) return false;
+    const { cutOff, fromMs, untilMs } = partition;
+    const hasServed = run.events.some((one) =>
+      one.e === "fault" && isolates(one, itemsOf(behind), run) &&
+      run.operations.some((write) =>
+        write.body.type === "write" && isOk(write) && write.t >= one.t &&
+        write.reply!.t <= Math.min(fromMs, Number(one.until))
+      )
+    );
+    const requests = run.operations.filter(({ t }) =>
+      fromMs <= t && t < untilMs
+    );
+    return hasServed && `${cutOff}` === `${itemsOf(absent)}` &&
+      isRounded(time, (untilMs - fromMs) / 1000) &&
+      `${countOutcomes(requests)}` === `${itemsOf(list)}`;
+  },
+);
+
 export const STALL_HEADLINE: Check = says(
   "the cluster stopped serving. In {time} s on a healthy network, {list}",
   (run, { time, list }) => {
     const requests = listLastRequests(time, run);
-    const counts = [...Map.groupBy(requests, describeOutcome)]
-      .map(([outcome, { length }]) => `${length} ${outcome}`);
+    const counts = countOutcomes(requests);
     const hasServed = run.operations.some((one) =>
       isOk(one) && !requests.includes(one)
     );
@@ -55,10 +109,13 @@ function listFlags({ body }: Message): string[] {
 /** Returns the messages of a type and with some flags, from the time that the note names. */
 function listCounted(run: Run, type: unknown, flags: string[]): Message[] {
   const [seconds] = run.story.notes.flatMap(({ text }) =>
-    /After ([\d.]+) s,/.exec(text)?.[1] ?? []
+    /(?:After|From) ([\d.]+) s(?:,| to its end)/.exec(text)?.[1] ?? []
   );
+  const { cutOff = [], untilMs = Infinity } = findNamedPartition(run) ?? {};
   return internal(run).filter((one) =>
-    one.t >= Math.round(1000 * Number(seconds)) && one.body.type === type &&
+    one.t >= Math.round(1000 * Number(seconds)) && one.t < untilMs &&
+    !cutOff.includes(one.src) && !cutOff.includes(one.dest) &&
+    one.body.type === type &&
     `${listFlags(one)}` === `${flags}`
   );
 }
@@ -78,7 +135,7 @@ function isTrueCount(text: string, run: Run): boolean {
 export const STALL = {
   "kept-sending": {
     fact:
-      "All faults had ended by that time, and the nodes sent those messages that often.",
+      "All faults but the named one had ended by that time, and the nodes sent those messages that often.",
     checks: [
       says(
         "the network was whole from {time} s on. After {time2} s, {list}",
@@ -98,6 +155,16 @@ export const STALL = {
       says(
         "the network was whole from {time} s on",
         (run, { time }) => isHealthyFrom(time, run),
+      ),
+      says(
+        "a partition isolated {isolated} from {time} s on[. From {time2} s to its end, among the other nodes, {list}]",
+        (run, { isolated, time, time2, list }) =>
+          findPartition(time, isolated, run) !== undefined &&
+          (!list ||
+            run.story.notes.some(({ text }) =>
+                text.includes(`From ${time2} s`)
+              ) &&
+              list.split("; ").every((item) => isTrueCount(item, run))),
       ),
       labels("one of {count}", (message, run, { count }) => {
         const counted = listCounted(run, message.body.type, listFlags(message));

@@ -17,11 +17,11 @@ const PROBLEM = {
 } as const;
 
 /** Returns a stall in which the nodes do something every 100 ms. */
-function stall(each: (run: Run, ms: number) => void) {
+function stall(each: (run: Run, ms: number) => void, facts = {}) {
   const run = new Run().at(1000);
   run.operation({ f: "write", unanswered: "timeout" });
   for (const tick of upTo(10)) each(run.at(1010 + 100 * tick), 100 * tick);
-  return run.subject(PROBLEM);
+  return run.subject({ ...PROBLEM, ...facts });
 }
 
 function refuseAtN1(run: Run): void {
@@ -111,6 +111,14 @@ Deno.test("without ids, the example of a request is the one that the shown answe
     run.send("n0", "n2", { type: "append" });
   })) ?? {};
   assertEquals(messages.map(nameMessage), ["n0>n1 append", "n1>n0 no"]);
+});
+
+Deno.test("a stall in a partition names it, and counts only the messages of the majority", () => {
+  const subject = stall(refuseAtN1, { cutOff: ["n2"] });
+  assertEquals(
+    present(findStalledTraffic(subject), subject).words,
+    'a partition isolated n2 from 1000 ms on. From 1500 ms to its end, among the other nodes, n0 sent "append" 5 times; n1 sent "append_ok" with fits false 5 times',
+  );
 });
 
 Deno.test("nodes that never talk get only the time at which the network was whole", () => {
