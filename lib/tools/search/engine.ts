@@ -36,8 +36,6 @@ export interface Trial {
   seed: number;
   cut: Cut;
   demands: Demands;
-  /** Whether other seeds are played too, so that this one needn't cover late bugs if it passes. */
-  isOneOfMany?: boolean;
 }
 
 /** A trial and its result. */

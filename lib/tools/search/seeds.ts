@@ -55,15 +55,10 @@ import { Successes } from "./successes.ts";
 import { WorkerError } from "./watched_worker.ts";
 
 /**
- * One of this many seeds doesn't wait until the nodes serve, because their
- * start may have bugs, too.
+ * In real time, one of this many seeds doesn't wait until the nodes serve, because
+ * their start may have bugs, too.
  */
 const EARLY_EVERY = 10;
-/**
- * This many seeds at the start of a search take no shortcut. Most bugs show in them, and
- * a shortcut that fails costs a second run.
- */
-const FULL_SEEDS = 6;
 
 /** Plays the seeds of one search, and holds their totals. */
 export class Seeds {
@@ -117,7 +112,7 @@ export class Seeds {
   readonly #plan: SeedPlan;
   readonly #engine: Engine;
   #warmingUp: Promise<WarmUp> | undefined;
-  /** The wait with which further seeds start, in ms. */
+  /** In real time: the wait with which further seeds start, in ms. */
   #waitMs: number | undefined;
 
   constructor(plan: SeedPlan, engine: Engine) {
@@ -144,8 +139,7 @@ export class Seeds {
     const successes = this.#createSuccesses(width);
     const firstPlayed = Promise.withResolvers<void>();
     const { warmUp, isRealTime } = this.#engine;
-    // The first seed decides whether the others wait for the nodes to serve.
-    // That must not depend on the number of cores, so it runs alone.
+    // Many programs fail in their first seed, so no other worker starts before its end.
     const isFirstAlone = warmUp !== undefined && !isRealTime;
 
     /** Plays seeds from the queue, one after the other. */
@@ -252,29 +246,24 @@ export class Seeds {
   }
 
   /**
-   * Plays a seed, after the wait that the nodes are known to need. A cut from the
-   * plan overrides that wait, and some seeds skip it to test the nodes' start.
+   * Plays a seed. If it passes, but its requests came before the nodes served, plays
+   * it again after a wait. A cut from the plan has its own wait.
    */
   async #playWhenServed(seed: number, isWanted: IsWanted): Promise<Played> {
     const { cut: fixedCut, demands, firstSeed } = this.#plan;
-    const isOneOfMany = seed >= firstSeed + FULL_SEEDS;
-    const play = (cut: Cut) =>
-      this.#play({ seed, cut, demands, isOneOfMany }, isWanted);
+    const play = (cut: Cut) => this.#play({ seed, cut, demands }, isWanted);
     if (fixedCut) return play(fixedCut);
-    const testsStart = seed !== firstSeed && seed % EARLY_EVERY === 0;
+    const testsStart = this.#engine.isRealTime && seed !== firstSeed &&
+      seed % EARLY_EVERY === 0;
     if (testsStart) return play({});
     const knownWaitMs = this.#waitMs;
     const played = await play(knownWaitMs ? { waitMs: knownWaitMs } : {});
-    if (played.options.forcesElections) {
-      // This run waits for its first leader by itself, but the others may not.
-      if (seed === firstSeed) await this.#measureWait(seed);
-      return { ...played, cut: {} };
-    }
+    // An election run waits for its first leader by itself.
+    if (played.options.forcesElections) return { ...played, cut: {} };
     const { outcome, history } = played.result;
     if (knownWaitMs || outcome !== "valid" || !mayBeTooEarly(history)) {
       return played;
     }
-    // The requests came before the nodes served, so play them again later.
     const waitMs = await this.#measureWait(seed);
     return waitMs ? play({ waitMs }) : played;
   }
@@ -289,9 +278,8 @@ export class Seeds {
         `requests were refused, and a further run without faults then failed: ${failure}`;
       keepLowest(this.hints, "warm-up", { seed, text });
     }
-    // In virtual time, only the first seed decides whether the others wait.
-    const isFirst = seed === this.#plan.firstSeed;
-    if (isFirst || this.#engine.isRealTime) this.#waitMs = waitMs;
+    // In virtual time, a seed must play the same runs as it does alone.
+    if (this.#engine.isRealTime) this.#waitMs = waitMs;
     return waitMs;
   }
 

@@ -94,7 +94,8 @@ Deno.test("seeds follow their step, and the first one runs even without time", a
 
 const REFUSED_FIRST = { history: historyOf(REFUSED, {}) };
 
-Deno.test("after a refused start, seeds wait until the nodes serve, except for every tenth", async () => {
+/** Returns the seed and the wait of each run, if the nodes refuse their first request. */
+async function listWaits(plan: Partial<SearchPlan>, isRealTime = false) {
   let warmUps = 0;
   const warmUp = () => (warmUps++,
     Promise.resolve({
@@ -103,15 +104,28 @@ Deno.test("after a refused start, seeds wait until the nodes serve, except for e
       periodMs: 0,
       hasPeerMessages: false,
     }));
-  const engine = engineOf(() => REFUSED_FIRST, { warmUp });
-  await run(engine, { firstSeed: 10, step: 5, seeds: 3 });
-  assertEquals(engine.trials.map(({ seed, cut }) => [seed, cut.waitMs]), [
+  const engine = engineOf(() => REFUSED_FIRST, { warmUp, isRealTime });
+  await run(engine, plan);
+  assertEquals(warmUps, 1);
+  return engine.trials.map(({ seed, cut }) => [seed, cut.waitMs]);
+}
+
+Deno.test("after a refused start, a seed plays again with a wait, in a search as it does alone", async () => {
+  const alone = (firstSeed: number) => listWaits({ firstSeed, seeds: 1 });
+  assertEquals(await alone(10), [[10, undefined], [10, 2000]]);
+  assertEquals(
+    await listWaits({ firstSeed: 9, seeds: 3 }),
+    [...await alone(9), ...await alone(10), ...await alone(11)],
+  );
+});
+
+Deno.test("in real time, later seeds wait at once until the nodes serve, except for every tenth", async () => {
+  assertEquals(await listWaits({ firstSeed: 10, step: 5, seeds: 3 }, true), [
     [10, undefined],
     [10, 2000],
     [15, 2000],
     [20, undefined],
   ]);
-  assertEquals(warmUps, 1);
 });
 
 Deno.test("a warm-up that fails becomes a hint", async () => {

@@ -32,7 +32,6 @@ import { type BuildWithLines, findSwitch } from "./find_switch.ts";
 import { createLiveRun, LIVE, type LiveRun } from "./live_run.ts";
 import type { Play, PlayedRun } from "./play_run.ts";
 import { RunSource } from "./run_source.ts";
-import { ShortRecovery } from "./short_recovery.ts";
 import { type ProgramRun, shrinkRun } from "./shrink_run.ts";
 
 /** A run is slow after this much real time, in ms. */
@@ -66,7 +65,6 @@ export class ProgramEngine implements Engine {
   readonly #play: Play;
   readonly #source: RunSource;
   readonly #buildWithLines: BuildWithLines | undefined;
-  readonly #shortRecovery = new ShortRecovery();
   /** The active runs, the oldest first. */
   readonly #running = new Set<ActiveRun>();
 
@@ -82,16 +80,13 @@ export class ProgramEngine implements Engine {
   }
 
   async #playTrial(
-    { seed, cut, demands, isOneOfMany }: Trial,
+    { seed, cut, demands }: Trial,
     isWanted: IsWanted,
     { skipsStacks }: { skipsStacks: boolean },
   ): Promise<ProgramRun> {
     const options = cutRun(await this.#source.draw(seed), cut);
-    const play = (run: ScriptedRun) =>
-      this.#playWhile({ ...run, skipsStacks }, demands, isWanted);
-    const played = isOneOfMany
-      ? await this.#shortRecovery.play(options, play)
-      : await play(options);
+    const run = { ...options, skipsStacks };
+    const played = await this.#playWhile(run, demands, isWanted);
     return { ...played, seed, cut, demands, options };
   }
 
