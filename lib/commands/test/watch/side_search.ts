@@ -2,7 +2,11 @@
  * Lets a short search in real time share the machine and the screen with a test.
  * The first of them to fail gets the screen, and the search's load must not fail the test.
  */
-import { listProblems } from "../../../tools/diagnosis/analysis/problems.ts";
+import { isFailingGrade } from "../../../tools/diagnosis/analysis/ending.ts";
+import {
+  identifyFailure,
+  isSameFailure,
+} from "../../../tools/diagnosis/failure_identity.ts";
 import type { CommandResult } from "../../../tools/report/terminal/command_result.ts";
 import type { TestOptions } from "../../../tools/runner/options.ts";
 import type { TestResult } from "../../../tools/runner/result.ts";
@@ -103,11 +107,9 @@ function confirms(
   finding: CommandResult | undefined,
   result: TestResult,
 ): boolean {
-  const [problem] = listProblems(result);
-  if (finding?.kind !== "run" || problem?.outcome !== "fail") return false;
-  return finding.json.findings.some(({ outcome, check, kind }) =>
-    outcome === "fail" && check === problem.check && kind === problem.kind
-  );
+  const found = finding?.ending.failure;
+  if (!found || !isFailingGrade(result.outcome)) return false;
+  return isSameFailure(found, identifyFailure(result), "kind");
 }
 
 /** Whether the nodes have never answered some type of request. Nodes that are only slow answer late. */

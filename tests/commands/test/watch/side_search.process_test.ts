@@ -19,14 +19,18 @@ import {
   NOT_RUN,
   plainResult,
 } from "../../../../lib/tools/report/terminal/command_result.ts";
+import { identifyFailure } from "../../../../lib/tools/diagnosis/failure_identity.ts";
 import { UsageError } from "../../../../lib/util/command_line.ts";
 import { onAbort } from "../../../../lib/util/on_abort.ts";
 import { posixTest } from "../../../support/languages/fakes.ts";
-import { failure } from "../../../support/report/story_parts.ts";
 import {
   fakeMachine,
   type FakeProgram,
 } from "../../../support/runner/fake_machine.ts";
+import {
+  finding as problem,
+  resultOf,
+} from "../../../support/diagnosis/scripted_result.ts";
 import {
   ECHO,
   fakeComputer,
@@ -175,9 +179,9 @@ posixTest(
   "side search: its load isn't blamed for a kind of failure that it has found itself",
   async () => {
     const finds = (kind: FindingKind): Search => () => {
-      const findings = [{ check: "availability", outcome: "fail", kind }];
-      const json = { ...failure({}), findings };
-      return Promise.resolve({ ...FINDING, kind: "run", json } as never);
+      const found = resultOf(undefined, { findings: [problem({ kind })] });
+      const ending = { ...FINDING.ending, failure: identifyFailure(found) };
+      return Promise.resolve({ ...FINDING, ending });
     };
     const same = await playRound([DROPS_ONE], [finds("unavailable")]);
     assertEquals(same.verdicts, ["Short search", "Challenge: failed"]);
