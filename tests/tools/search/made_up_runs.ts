@@ -116,5 +116,10 @@ export function spaceOf(
 /** Fails a run. A follower refuses its first read, and a leader ignores the others. */
 export function failWithLeader({ script }: ScriptedRun): Partial<TestResult> {
   const reads = script.requests.map((_, i) => i === 0 ? REFUSED : SILENT);
-  return { ...FAILS, history: historyOf(...reads) };
+  const findings: Finding[] = [{
+    ...WRONG,
+    kind: "none-succeeded",
+    type: "read",
+  }];
+  return { ...FAILS, findings, history: historyOf(...reads) };
 }

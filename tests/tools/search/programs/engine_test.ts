@@ -106,15 +106,17 @@ Deno.test("attempts to shrink skip stacks, so the smallest run of a stuck node i
 });
 
 Deno.test("a run without a success shrinks, but keeps each way in which its requests failed", async () => {
-  const { engine } = engineWith(failWithLeader);
-  const countRequests = async (mustSucceed?: string) => {
-    const demands = { strict: false, mustSucceed };
-    const found = await engine.play({ ...TRIAL, demands });
-    const { small } = await engine.shrink(found, LIMITS);
+  const countRequests = async (changes: Partial<TestResult>) => {
+    const { engine } = engineWith((run) => ({
+      ...failWithLeader(run),
+      ...changes,
+    }));
+    const { small } = await engine.shrink(await engine.play(TRIAL), LIMITS);
     return small.options.script?.requests.length;
   };
-  assertEquals(await countRequests("read"), 2);
-  assertEquals(await countRequests("write"), 1);
+  assertEquals(await countRequests({}), 2);
+  // The refusals don't matter to a wrong value.
+  assertEquals(await countRequests(FAILS), 1);
 });
 
 Deno.test("a run that can't be shrunk isn't played again for its stacks", async () => {
