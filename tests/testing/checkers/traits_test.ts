@@ -36,9 +36,39 @@ Deno.test("traits: a contradiction is a dispute that no delay explains", () => {
 
 Deno.test("traits: a result lacks data if a lost message can explain it", () => {
   const lacks = (kind: FindingKind) => lacksData({ kind });
-  const lacking = ["missing-values", "wrong-sum", "stale-read"] as const;
+  const lacking = [
+    "missing-values",
+    "wrong-sum",
+    "stale-read",
+    "disagreement",
+  ] as const;
   const others = ["duplicate", "kept-callback", "unavailable"] as const;
   assertEquals([...lacking, ...others].filter(lacks), [...lacking]);
+});
+
+Deno.test("traits: a request that had to succeed lacks a success, whichever check demanded it", () => {
+  const kinds = [
+    "unavailable",
+    "none-succeeded",
+    "no-progress",
+    "no-recovery",
+  ] as const;
+  for (const kind of kinds) {
+    assertEquals(traitsOf({ kind }).lacks, "success", kind);
+  }
+});
+
+Deno.test("traits: a line is a misprint if Maelstrom rejects or misreads it, but not if its message is wrong", () => {
+  const kinds = [
+    "invalid-output",
+    "misread-output",
+    "malformed-reply",
+  ] as const;
+  assertEquals(kinds.map((kind) => traitsOf({ kind }).isMisprint), [
+    true,
+    true,
+    undefined,
+  ]);
 });
 
 Deno.test("traits: a user's finding has none without a known kind", () => {

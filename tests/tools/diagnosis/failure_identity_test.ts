@@ -143,6 +143,8 @@ Deno.test("a type of request that never succeeds must still fail in each way", (
   assertEquals(isSame(original, runWith(SILENT, REFUSED)), true);
   assertEquals(isSame(original, runWith(REFUSED)), false);
   assertEquals(isSame(original, runWith(SILENT)), false);
+  const otherCode = { ...REFUSED, code: 14 };
+  assertEquals(isSame(original, runWith(SILENT, otherCode)), false);
 });
 
 Deno.test("each level tells apart one more difference", () => {
@@ -194,9 +196,10 @@ Deno.test("a crash decides the kind, then a rejected line, then a finding, a hin
   ], [true, true, true, true]);
   assertEquals([
     isAlike(malformed(null), malformed({})),
+    isAlike(malformed("1"), malformed(1)),
     isAlike(hinted({}), hinted({ kind: "duplicate" })),
     isAlike(ended("n0 is deaf"), ended("n0 is mute")),
-  ], [false, false, false]);
+  ], [false, false, false, false]);
 });
 
 Deno.test("the check's name stands for the kind of a user's finding that has none", () => {
@@ -215,6 +218,23 @@ Deno.test("a check tells apart a late reply and an invalid line, the outcomes, a
     levelOf(FAILS, { ...FAILS, outcome: "failed" }),
     levelOf(crash("boom"), inLoad),
   ], ["kind", "kind", "kind"]);
+});
+
+Deno.test("only the first failed check counts, also after a line that doesn't silence its node", () => {
+  const passed = finding({ check: "first", outcome: "pass" });
+  const after = (check: string): Changes => ({
+    ...rejecting({ kind: "repeated-reply" }),
+    findings: [passed, finding({ check })],
+  });
+  assertEquals(levelOf(after("a"), after("b")), "kind");
+});
+
+Deno.test("an early end after a problem, or a rejected line before a crash, is only evidence", () => {
+  const rejected = rejecting({ kind: "repeated-reply" });
+  assertEquals([
+    levelOf(FAILS, { ...FAILS, failure: "n0 is deaf" }),
+    levelOf(crash("boom"), { ...rejected, ...crash("boom") }),
+  ], ["check", "check"]);
 });
 
 /** Failures that differ in each part of their identity. */
