@@ -70,7 +70,7 @@ export interface Runtime {
   /** Whether a program surely behaves the same with a non-blocking stdin, and starts no other program. */
   canPollInput?(elf: Elf): boolean;
   /**
-   * Lets the start of a program be the same for all seeds, so that a search can copy it:
+   * Lets the start of a program be the same for many seeds, so that a search can copy it:
    * see `process/native/prelude.ts`. Random bytes that the program gets before it looks
    * at its stdin must not seed the user's random numbers.
    */

@@ -5,8 +5,15 @@
 import type { Random } from "../../util/random.ts";
 import type { Coverage } from "../languages/runtime.ts";
 import type { NodeExperiment } from "./lock_experiment.ts";
-import type { ProcessExit, ProcessOptions, Refusal, Usage } from "./machine.ts";
+import type {
+  Machine,
+  ProcessExit,
+  ProcessOptions,
+  Refusal,
+  Usage,
+} from "./machine.ts";
 import type { NodeClock } from "./node_clock.ts";
+import type { StartVariant } from "./start_variants.ts";
 
 /** A program whose time, input and random numbers are all under control. */
 export interface Guest {
@@ -59,8 +66,9 @@ export interface Guest {
 /** The surroundings of a {@linkcode Guest}. */
 export interface GuestHost {
   readonly clock: NodeClock;
-  /** The number of guests that the test has started before this one. */
-  readonly index: number;
+  /** The id that the guest sees as that of its process. */
+  readonly processId: number;
+  readonly variant: StartVariant;
   /**
    * In an experiment, this decides on the thread switches instead of the seed.
    */
@@ -99,6 +107,8 @@ export interface Guests {
     >,
     host: GuestHost,
   ): Guest;
+  /** See {@linkcode Machine.findLeftoverFile}. */
+  findLeftoverFile?: Machine["findLeftoverFile"];
   /** Frees the shared resources, after all guests were killed. */
   close(): void;
 }

@@ -234,6 +234,11 @@ export interface Machine {
    * @throws {Error} The program can't be started.
    */
   start(options: ProcessOptions): Promise<NodeProcess>;
+  /**
+   * Returns the path of a file that the programs have both written and read, and that an
+   * earlier run had left outside their working directory. Only the tracer can tell.
+   */
+  findLeftoverFile?: (() => string | undefined) | undefined;
   /** Frees the machine's resources, after all programs have ended. */
   close(): void;
 }

@@ -10,6 +10,7 @@ import type { LockExperiment } from "./lock_experiment.ts";
 import type { Machine, Pace } from "./machine.ts";
 import { openNative } from "./native/open.ts";
 import { firstOfMonth } from "./node_clock.ts";
+import { firstProcessId, idPoolOf } from "./process_ids.ts";
 import { isWebAssembly } from "./program_file.ts";
 import { RealTime } from "./real_time.ts";
 import {
@@ -17,6 +18,7 @@ import {
   nodeWorkplaceIn,
   removeRunFolder,
 } from "./run_folder.ts";
+import { drawVariant } from "./start_variants.ts";
 import { VirtualProcess } from "./virtual_process.ts";
 import { VirtualTime } from "./virtual_time.ts";
 
@@ -25,6 +27,12 @@ export interface MachineOptions {
   /** The absolute path of the program. */
   bin: string;
   seed: number;
+  /** The requests and faults of a search's run. */
+  script?: object | undefined;
+  /** The pool of the programs' process ids. The default is that of the seed and the script. */
+  idPool?: number;
+  /** The seed that chooses the variants of the programs' starts. The default is `seed`. */
+  startSeed?: number | undefined;
   /** The timing in virtual time. Without it, time is real. */
   pace?: Pace | undefined;
   /**
@@ -43,6 +51,8 @@ export interface MachineOptions {
    * thread must be able to remove it.
    */
   folder?: string | undefined;
+  /** Whether traced programs use and leave checkpoints. Those work only in a `folder` with the same path. */
+  usesCheckpoints?: boolean | undefined;
 }
 
 /**
@@ -53,19 +63,30 @@ export interface MachineOptions {
 export async function openMachine(
   options: MachineOptions,
 ): Promise<Machine> {
-  const { seed, pace, experiment, date = firstOfMonth() } = options;
+  const { seed, startSeed = seed, pace, experiment, date = firstOfMonth() } =
+    options;
   const guests = await openGuests(options);
   if (guests === undefined) return realMachine();
   const time = pace === undefined ? new RealTime() : new VirtualTime();
   const startMs = pace === undefined ? Date.now() : Date.parse(date);
   const context = { time, guests, seed, startMs, busyMs: pace?.busyMs ?? 0 };
-  let index = 0;
+  const idPool = options.idPool ?? idPoolOf(seed, options.script);
+  let started = 0;
   return {
     time,
     cwd: guests.cwd,
     // deno-lint-ignore require-await -- errors become rejections
-    start: async (process) =>
-      new VirtualProcess(process, { ...context, experiment, index: index++ }),
+    async start(process) {
+      const index = started++;
+      return new VirtualProcess(process, {
+        ...context,
+        experiment,
+        index,
+        processId: firstProcessId(idPool, index),
+        variant: drawVariant(startSeed, index, pace?.interleaves ?? false),
+      });
+    },
+    findLeftoverFile: guests.findLeftoverFile,
     close: () => guests.close(),
   };
 }
@@ -75,14 +96,14 @@ export async function openMachine(
  * as an ordinary process.
  */
 async function openGuests(
-  { bin, pace, core, folder }: MachineOptions,
+  { bin, pace, core, folder, usesCheckpoints }: MachineOptions,
 ): Promise<Guests | undefined> {
   if (isWebAssembly(bin)) {
     const { openWasiGuests } = await import("./wasi/wasi_guests.ts");
     return openWasiGuests(bin, pace);
   }
   if (pace === undefined) return undefined;
-  return await openNative(pace, core, folder);
+  return await openNative(pace, { core, folder, usesCheckpoints });
 }
 
 /**

@@ -1,4 +1,7 @@
-/** The process ids that traced and WebAssembly programs see. */
+/**
+ * The process ids that traced and WebAssembly programs see. A run takes its ids from one
+ * of many pools, so that runs side by side can have different ids, and still repeat.
+ */
 import { Random } from "../../util/random.ts";
 
 /**
@@ -6,32 +9,29 @@ import { Random } from "../../util/random.ts";
  * call that Gyre doesn't translate reaches no other process.
  */
 export const PARENT_ID = 5_000_000;
+
+// These numbers are prime, so that the ids of nodes also differ in their last digits.
+const POOLS = 251;
+/** The ids for the first threads and children of a node. Only later ones reach into other pools. */
+const IDS_PER_NODE = 503;
+
 /**
- * The distance between the first ids of two nodes. It is prime, so that the ids
- * also differ in their last digits.
+ * Returns the pool of a run. Runs with the same pool must not overlap. A search plays
+ * several forms of a failing seed at once, so their scripts and experiments count, too.
  */
-const DISTANCE = 10_007;
+export function idPoolOf(
+  seed: number,
+  script?: object,
+  experiment?: object,
+): number {
+  return new Random(seed, JSON.stringify([script, experiment])).int(POOLS);
+}
 
 /**
  * Returns the process id that a program sees as its own.
  *
- * @param index The result of {@linkcode shuffleIndex}.
- */
-export function firstProcessId(index: number): number {
-  return PARENT_ID + 1 + index * DISTANCE;
-}
-
-/** The seed shuffles the processes in groups of this size. */
-const GROUP_SIZE = 8;
-
-/**
- * Returns the number under which a test's process runs. That number decides its id and
- * its runtime's hashes, so shuffling varies those, with few checkpoints for all seeds.
- *
  * @param index The number of processes that the test has started before this one.
  */
-export function shuffleIndex(index: number, seed: number): number {
-  const place = index % GROUP_SIZE;
-  const group = Array.from({ length: GROUP_SIZE }, (_, i) => index - place + i);
-  return new Random(seed, "process ids").shuffle(group)[place]!;
+export function firstProcessId(pool: number, index: number): number {
+  return PARENT_ID + 1 + (index * POOLS + pool) * IDS_PER_NODE;
 }

@@ -30,9 +30,9 @@ import type {
 import { NodeClock } from "./node_clock.ts";
 import { ProcessOutput } from "./output.ts";
 import { OutputWatch } from "./output_watch.ts";
-import { shuffleIndex } from "./process_ids.ts";
 import { Refusals } from "./refusals.ts";
 import { DUMP_MS } from "./stack_signals.ts";
+import type { StartVariant } from "./start_variants.ts";
 
 /**
  * Programs start up to this much apart, in µs. Some seed their random numbers
@@ -72,6 +72,8 @@ export interface VirtualContext {
   startMs: number;
   /** The number of processes that the test has started before this one. */
   index: number;
+  processId: number;
+  variant: StartVariant;
   /**
    * The mean time for which the program is busy before it reads new input, in
    * ms.
@@ -120,10 +122,8 @@ export class VirtualProcess implements NodeProcess {
   /** Whether the guest has been released, after its exit or a kill. */
   #isOver = false;
 
-  constructor(
-    options: ProcessOptions,
-    { time, guests, seed, startMs, index, busyMs, experiment }: VirtualContext,
-  ) {
+  constructor(options: ProcessOptions, context: VirtualContext) {
+    const { time, guests, seed, startMs, index, busyMs, experiment } = context;
     const random = (purpose: string) => new Random(seed, `${purpose} ${index}`);
     this.#options = options;
     this.#time = time;
@@ -134,7 +134,8 @@ export class VirtualProcess implements NodeProcess {
     this.#clockSteps = random("clock");
     this.#guest = guests.create(options, {
       clock: this.#clock,
-      index: shuffleIndex(index, seed),
+      processId: context.processId,
+      variant: context.variant,
       random,
       experiment: experiment?.forNode(
         options.node ?? "",

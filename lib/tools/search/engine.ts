@@ -36,6 +36,8 @@ export interface Trial {
   seed: number;
   cut: Cut;
   demands: Demands;
+  /** Whether the run must reuse nothing of earlier runs, like the command that repeats it. */
+  startsAnew?: boolean;
 }
 
 /** A trial and its result. */

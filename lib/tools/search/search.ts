@@ -320,15 +320,17 @@ export class Search {
    * that it needs, and compares it with milder runs.
    */
   async #concludeFailure(chosen: Played): Promise<EndWithRun> {
-    if (hasKnownError(chosen.result)) return this.#concludeAtOnce(chosen);
+    if (hasKnownError(chosen.result)) return await this.#concludeAtOnce(chosen);
     this.#announce(chosen);
     this.#showStep(`Seed ${chosen.seed} fails. Playing it again`);
-    const firstReplay = await this.#playAgain(chosen);
+    const firstReplay = chosen.isSlow
+      ? undefined
+      : await this.#playAgain(chosen);
     const mayShrink = this.#mayShrink(chosen, firstReplay);
     const shrinkResult = mayShrink ? await this.#shrink(chosen) : undefined;
     const smallestRun = shrinkResult?.small ?? chosen;
 
-    const lastReplay = smallestRun === chosen
+    const lastReplay = smallestRun === chosen && !chosen.isSlow
       ? firstReplay
       : await this.#playAgain(smallestRun);
     const runToShow = await this.#findSwitch(smallestRun, lastReplay) ??
@@ -349,14 +351,14 @@ export class Search {
     return { outcome: chosen.result.outcome, run: runToShow, words };
   }
 
-  /** Ends a search whose failure needs no further runs to be understood. */
-  #concludeAtOnce(run: Played): EndWithRun {
+  /** Ends a search whose failure needs no shrinking or experiments to be understood. */
+  async #concludeAtOnce(run: Played): Promise<EndWithRun> {
     const failure = {
       found: run,
       small: run,
       shown: run,
       isCutShort: false,
-      again: undefined,
+      again: await this.#playAgain(run),
       beyond: {},
     };
     const words = failureWords(failure, this.#seeds, this.#plan);
@@ -380,16 +382,16 @@ export class Search {
   }
 
   /**
-   * Plays a run a second time, unless it hangs, is slow, differs anyway, or the
-   * user has interrupted.
+   * Plays a run as the command that repeats it would, unless it hangs, differs anyway,
+   * or the user has interrupted.
    */
   async #playAgain(run: Played): Promise<TestResult | undefined> {
     const { engine, signal } = this.#context;
-    const { seed, cut, demands, hangs, isSlow } = run;
-    if (hangs || isSlow || engine.isRealTime || signal.aborted) {
+    const { seed, cut, demands, hangs } = run;
+    if (hangs || engine.isRealTime || signal.aborted) {
       return undefined;
     }
-    const playing = engine.play({ seed, cut, demands });
+    const playing = engine.play({ seed, cut, demands, startsAnew: true });
     return (await this.#unlessInterrupted(playing))?.result;
   }
 
@@ -422,8 +424,8 @@ export class Search {
   /**
    * Looks for the thread switch that a failure needs, which may take minutes.
    * Skips that for a data race, and for an error that names its line, unless the
-   * user wants all details. In virtual time, it also skips a run that doesn't
-   * repeat exactly.
+   * user wants all details. In virtual time, it also skips a run that is slow,
+   * or doesn't repeat exactly.
    *
    * @param replay The result of playing the run again, if that was done.
    */
@@ -433,7 +435,7 @@ export class Search {
   ): Promise<Played | undefined> {
     const { engine, signal } = this.#context;
     const isRepeatable = replay !== undefined && isSameRun(run.result, replay);
-    if (!engine.isRealTime && !isRepeatable) return undefined;
+    if (!engine.isRealTime && (run.isSlow || !isRepeatable)) return undefined;
     if (this.#plan.skipsExperiments) return undefined;
     if (!engine.findSwitch || hasOnlyRaces(run.result)) return undefined;
     // Any change of timing changes an election run's leaders, so it proves nothing.

@@ -19,6 +19,7 @@ export class Workers<Task> {
   readonly #waiting: ((slot: Slot<Task>) => void)[] = [];
   /** The functions that reject the jobs in progress. */
   readonly #rejecters = new Set<(error: Error) => void>();
+  #hasEnded = false;
 
   /**
    * @param module The workers' path in `lib/`, without extension.
@@ -34,6 +35,7 @@ export class Workers<Task> {
 
   /** Runs a job as soon as a worker is idle. */
   use<T>(job: Job<Task, T>): Promise<T> {
+    if (this.#hasEnded) return Promise.reject(new Error("interrupted"));
     return new Promise((resolve, reject) => {
       this.#rejecters.add(reject);
       this.#runInSlot(job).then(resolve, reject)
@@ -53,8 +55,9 @@ export class Workers<Task> {
     }
   }
 
-  /** Terminates the workers, and rejects the jobs in progress. */
+  /** Terminates the workers, and rejects the jobs in progress and all later ones. */
   end(): void {
+    this.#hasEnded = true;
     for (const reject of this.#rejecters) reject(new Error("interrupted"));
     this.#waiting.length = 0;
     for (const { worker } of this.#all) worker.end();

@@ -84,6 +84,12 @@ export const PROGRAMS: Checks = {
     ),
     reuses: BINARY,
   },
+  "seeds-alone": {
+    does:
+      "that a seed plays the same run in a search and alone; needs Go, Python and Node.js",
+    full: tests("tools/search/programs/seeds_alone.system"),
+    reuses: BINARY,
+  },
   "languages": {
     does: "format, lint and types of the Python, Go, Rust and Java in lib/",
     details:

@@ -25,6 +25,7 @@ export const START_NS = 1000e9;
 export const WALL_S = 1_700_000_000;
 /** The id that the first process sees. */
 export const ID = 5_000_001;
+export const VARIANT = { generation: 0, number: 0, interleaves: false };
 /** Addresses in the node's memory. */
 export const [A, B, C, D] = [0x1000, 0x2000, 0x3000, 0x4000];
 export const [CODE_AT, STACK_AT] = [0x10000, 0x20000];
@@ -32,7 +33,7 @@ export const [CODE_AT, STACK_AT] = [0x10000, 0x20000];
 export class FakeNode extends Kernel {
   refusals: Refusal[] = [];
   clock = new NodeClock(WALL_S * 1000);
-  tasks = new Tasks(0);
+  tasks = new Tasks(ID);
   node: TracedNode = {
     calls: 0,
     clock: this.clock,
@@ -41,6 +42,7 @@ export class FakeNode extends Kernel {
     forks: new Forks(),
     streamInodes: [],
     order: new Random(1, "order"),
+    variant: VARIANT,
     entropy: new Random(1, "entropy"),
     realStartMs: 50_000,
     refused: (refusal) => this.refusals.push(refusal),

@@ -2,13 +2,14 @@
 import type { GuestHost } from "../../../lib/tools/process/guest.ts";
 import type { Executable } from "../../../lib/tools/process/native/executable.ts";
 import { Forks } from "../../../lib/tools/process/native/forks.ts";
+import { OutsideFiles } from "../../../lib/tools/process/native/outside_files.ts";
 import { OutputPipes } from "../../../lib/tools/process/native/pipes.ts";
 import type { TraceSettings } from "../../../lib/tools/process/native/trace_settings.ts";
 import { TracedProgram } from "../../../lib/tools/process/native/traced_program.ts";
 import { NodeClock } from "../../../lib/tools/process/node_clock.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { Kernel, PID, type Script, STOP, type Task } from "./fake_kernel.ts";
-import { exec, installProgram } from "./fake_node.ts";
+import { exec, ID, installProgram, VARIANT } from "./fake_node.ts";
 
 /** The result of a run after which the program waits only for input. */
 export const FOREVER = Infinity;
@@ -21,7 +22,8 @@ export function hostFor(
   const decoder = new TextDecoder();
   return {
     clock,
-    index: 0,
+    processId: ID,
+    variant: VARIANT,
     random: (purpose) => new Random(1, purpose),
     output: (bytes) => events.push(`stdout ${decoder.decode(bytes)}`),
     log: (bytes) => events.push(`stderr ${decoder.decode(bytes)}`),
@@ -65,6 +67,7 @@ export class FakeProgram extends Kernel {
         pace: { busyMs: 0, interleaves: false },
         outputs: new OutputPipes(),
         forks: new Forks(),
+        outsideFiles: new OutsideFiles("/run", 0),
         isOfRun: () => false,
         realStartMs: 0,
         onExec: undefined,

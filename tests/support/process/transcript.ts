@@ -52,6 +52,7 @@ export async function transcriptOf(
     pace,
     date: "2024-01-01",
     folder,
+    usesCheckpoints: folder !== undefined,
   });
   const { time } = machine;
   const lines: string[] = [];

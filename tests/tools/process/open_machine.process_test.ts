@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { join } from "node:path";
 import {
   firstProcessId,
-  shuffleIndex,
+  idPoolOf,
 } from "../../../lib/tools/process/process_ids.ts";
 import { firstOfMonth } from "../../../lib/tools/process/node_clock.ts";
 import {
@@ -55,7 +55,7 @@ test("virtual time starts on its date, and each process gets its own id", async 
   assertEquals([isVirtual, new Date(dateMs).toISOString().slice(0, 19), ids], [
     true,
     "2024-03-05T00:00:00",
-    [0, 1].map((index) => firstProcessId(shuffleIndex(index, 1))),
+    [0, 1].map((index) => firstProcessId(idPoolOf(1), index)),
   ]);
   const earliestMs = Date.parse(firstOfMonth());
   assert((await runTwice({ pace })).dateMs >= earliestMs);

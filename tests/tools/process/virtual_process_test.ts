@@ -37,6 +37,8 @@ function start(
     seed: 1,
     startMs: 0,
     index: 0,
+    processId: 1,
+    variant: { generation: 0, number: 0, interleaves: false },
     busyMs: 5,
     experiment,
   });

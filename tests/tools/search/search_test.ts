@@ -691,3 +691,26 @@ Deno.test("an interruption of the runs with a race detector leaves no verdict", 
     "Interrupted after 2 passed seeds.",
   ]]);
 });
+
+Deno.test("a failure that a new start doesn't repeat says so, even if it is slow or has a known fix", async () => {
+  const text = "RuntimeError: dictionary changed size during iteration";
+  const cases = [[FAILS, false], [FAILS, true], [
+    withError({ text }),
+    false,
+  ]] as const;
+  for (const [result, isSlow] of cases) {
+    const engine = engineOf(() => PASSES, {
+      play: (trial) =>
+        Promise.resolve(
+          playedOf(trial.startsAnew ? PASSES : result, { ...trial, isSlow }),
+        ),
+    });
+    const { lines } = await search(engine);
+    assert(
+      lines.includes(
+        "This run is not repeatable: a second run differed, and passed.",
+      ),
+      `${lines}`,
+    );
+  }
+});

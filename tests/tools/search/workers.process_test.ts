@@ -24,7 +24,9 @@ test("a further job waits for the first worker that is idle, and the end rejects
   assertEquals(cores, [...all, 0]);
   workers.end();
   await Promise.all(
-    jobs.slice(1).map((job) => assertRejects(() => job, Error, "interrupted")),
+    [...jobs.slice(1), workers.use(() => Promise.resolve())].map((job) =>
+      assertRejects(() => job, Error, "interrupted")
+    ),
   );
 });
 

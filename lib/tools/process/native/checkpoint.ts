@@ -18,6 +18,7 @@ import {
 import type { Command } from "./spawn.ts";
 import type { Process, Thread } from "./tasks.ts";
 import { hasEnded, Tracee } from "./tracee.ts";
+import { measureMemory } from "./usage.ts";
 import { CALL_AND_TRAP, REGISTERS } from "./x86_64.ts";
 
 /** Makes the new process a child of Gyre, which can then collect it. */
@@ -37,12 +38,6 @@ export interface PreludeState
   hasSeenInput: boolean;
 }
 
-/**
- * Checkpoints, by all that a prelude depends on. A key without a value means that its
- * prelude allows none.
- */
-export type Checkpoints = Map<string, Checkpoint | undefined>;
-
 /** The things outside a process that belong to one run. */
 export interface Surroundings extends Pick<Command, "cwd" | "fds"> {
   vdsoPath: string;
@@ -51,6 +46,10 @@ export interface Surroundings extends Pick<Command, "cwd" | "fds"> {
 /** A process that never runs again, with the facts that Gyre had about it. */
 export class Checkpoint {
   readonly state: PreludeState;
+  /** The files that the process has looked at. */
+  readonly paths: ReadonlySet<string>;
+  /** The memory that the process keeps. */
+  readonly bytes: number;
   readonly #tracee: Tracee;
   /** The flags with which a copy opens its stdin, stdout and stderr. */
   readonly #streamModes: readonly number[];
@@ -59,9 +58,11 @@ export class Checkpoint {
    * Copies the process of a thread. It must have no other thread, and must have opened no
    * descriptor. The thread's registers must be loaded, and it must be in no system call.
    */
-  constructor(thread: Thread, state: PreludeState) {
+  constructor(thread: Thread, state: PreludeState, paths: ReadonlySet<string>) {
     this.state = state;
+    this.paths = paths;
     this.#tracee = fork(thread);
+    this.bytes = measureMemory(this.#tracee.tid);
     this.#streamModes = withInjectedCalls(
       this.#tracee,
       (inject) =>

@@ -1,13 +1,15 @@
 /** Prepares a process after `execve`, before its first instruction. */
 import { Buffer } from "node:buffer";
+import type { Random } from "../../../util/random.ts";
 import { Unsupported } from "../guest.ts";
+import { randomOf } from "../start_variants.ts";
 import { type Inject, withInjectedCalls } from "./inject.ts";
 import { patchRandomInstructions } from "./instructions.ts";
 import { cString } from "./libc.ts";
 import { AT_FDCWD, longs, MAP_FIXED, MAP_SHARED, OPEN, PROT } from "./linux.ts";
 import { randomBytes, type Thread } from "./tasks.ts";
 import { VDSO_SIZE } from "./vdso.ts";
-import { is64Bit, REGISTERS, TRAP_COUNTER } from "./x86_64.ts";
+import { is64Bit, PAGE_SIZE, REGISTERS, TRAP_COUNTER } from "./x86_64.ts";
 
 const PR_SET_NO_NEW_PRIVS = 38;
 /**
@@ -30,9 +32,13 @@ const WORD_SIZE = 8;
  */
 const FILTER_HEADER_SIZE = 16;
 const FILTER_INSTRUCTION_SIZE = 8;
+/** The largest gap before a process's heap, and before its mappings. */
+const MAX_GAP_PAGES = 8192;
+/** The flags of `mmap` for a gap: MAP_PRIVATE, MAP_ANONYMOUS and MAP_NORESERVE. */
+const GAP_FLAGS = 0x4022;
 
 /**
- * Gives a process the node's clock and random numbers.
+ * Gives a process the node's clock, addresses and random numbers.
  *
  * @param filter The seccomp filter, for the node's first process. Later
  * processes inherit it.
@@ -49,6 +55,7 @@ export function prepareProcess(
   if (!is64Bit(thread.registers)) throw new Unsupported("is a 32-bit program");
   const vdso = withInjectedCalls(thread, (inject, spareAddress) => {
     const address = mapVdso(inject, vdsoPath);
+    shiftAddresses(inject, randomOf(thread.node.variant, "addresses"));
     if (filter !== undefined) addFilter(inject, spareAddress, filter);
     return address;
   });
@@ -71,6 +78,13 @@ export function mapVdso(inject: Inject, path: string, oldAddress = 0): number {
   const address = inject("mmap", oldAddress, VDSO_SIZE, access, flags, fd);
   inject("close", fd);
   return address;
+}
+
+/** Moves a process's heap and its later mappings, as the kernel would if it weren't told not to. */
+function shiftAddresses(inject: Inject, random: Random): void {
+  const drawGap = () => (1 + random.int(MAX_GAP_PAGES)) * PAGE_SIZE;
+  inject("mmap", 0, drawGap(), 0, GAP_FLAGS, -1);
+  inject("brk", inject("brk", 0) + drawGap());
 }
 
 /** Installs the filter, and makes reading the time stamp counter fault. */

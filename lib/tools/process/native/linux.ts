@@ -41,7 +41,8 @@ export const POLL = { IN: 1, PRI: 2, OUT: 4 } as const;
 export const PROT = { READ: 1, WRITE: 2, EXEC: 4 } as const;
 // deno-fmt-ignore
 export const OPEN = {
-  RDONLY: 0, WRONLY: 1, RDWR: 2, NONBLOCK: 0x800, CLOEXEC: 0x80000,
+  RDONLY: 0, WRONLY: 1, RDWR: 2, EXCL: 0x80, TRUNC: 0x200, NONBLOCK: 0x800,
+  CLOEXEC: 0x80000,
 } as const;
 export const FCNTL = {
   GETFD: 1,

@@ -9,6 +9,7 @@ import type { Variables } from "../../languages/runtime.ts";
 import { wasmExample } from "../../languages/runtimes.ts";
 import type { Guests } from "../guest.ts";
 import { MachineError, type Pace } from "../machine.ts";
+import type { TracerOptions } from "./trace_settings.ts";
 
 /** The npm package that users of Node.js are told to run Gyre with. */
 const DENO = "deno@2.9.6";
@@ -40,11 +41,10 @@ let tracer: Promise<Tracer | Lack> | undefined;
  */
 export async function openNative(
   pace: Pace,
-  core?: number,
-  folder?: string,
+  options?: TracerOptions,
 ): Promise<Guests> {
   const loaded = await loadTracerOnce();
-  if ("tracedGuests" in loaded) return loaded.tracedGuests(pace, core, folder);
+  if ("tracedGuests" in loaded) return loaded.tracedGuests(pace, options);
   throw new MachineError(
     `${loaded.reason}: ${loaded.step}. Or use gyre test in real time, or a program compiled to WebAssembly, ${wasmExample()}`,
   );

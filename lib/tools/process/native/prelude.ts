@@ -1,11 +1,12 @@
 /**
- * Plays a node's prelude: the first part of its start, which is the same for all seeds.
+ * Plays a node's prelude: the first part of its start, which only its variant decides.
  * It takes no virtual time, and ends before the first system call that is not repeatable.
  * A search may replace it with a checkpoint, and the run is the same with or without one.
  */
 import { basename } from "node:path";
-import { Random } from "../../../util/random.ts";
 import { READING_NS } from "../node_clock.ts";
+import { PARENT_ID } from "../process_ids.ts";
+import { randomOf } from "../start_variants.ts";
 import { setNonBlocking } from "./calls/descriptors.ts";
 import type { PreludeState } from "./checkpoint.ts";
 import { RANDOM_BYTES } from "./exec.ts";
@@ -42,6 +43,9 @@ export class Prelude {
     this.thread = context.thread;
     this.#context = context;
     context.vdso.setReadingNs(FREE_READING_NS);
+    // Every runtime asks for its thread's id at once. The true one differs between runs.
+    const { thread } = context;
+    thread.id = thread.preludeId = PARENT_ID - 1 - thread.node.variant.number;
   }
 
   get state(): PreludeState {
@@ -111,9 +115,8 @@ export class Prelude {
       const call = thread.get(REGISTERS.call);
       this.#hasSeenInput ||= STAT_CALLS.includes(call) &&
         thread.int(0) === STDIN;
-      // These bytes depend on the process's id, so they differ between the nodes of a run.
       if (this.#asksForRandomBytes) {
-        node.entropy = new Random(thread.id, `prelude ${this.#calls}`);
+        node.entropy = randomOf(node.variant, `prelude ${this.#calls}`);
       }
     }
     this.#context.stepper.step(thread, 0);
@@ -123,6 +126,7 @@ export class Prelude {
   /** Plays the rest of the prelude. */
   finish(): void {
     while (this.goesOn) this.step();
+    this.thread.id = this.thread.process.id;
     this.#context.vdso.setReadingNs(READING_NS);
   }
 }

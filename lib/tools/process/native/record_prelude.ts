@@ -50,6 +50,8 @@ class Recording {
   readonly #isOfRun: TraceSettings["isOfRun"];
   /** The descriptors that the process has opened. Its copies would share their state. */
   readonly #descriptors = new Set<number>();
+  /** The files that the process has looked at. */
+  readonly #paths = new Set<string>();
   #checkpoint: Checkpoint | undefined;
   /** Stops the program before the function at which its runtime ends the prelude. */
   #trap: Trap | undefined;
@@ -123,8 +125,10 @@ class Recording {
   /** Takes a checkpoint if this may be the last chance. Returns whether the recording goes on. */
   #beforeCall(): boolean {
     const thread = this.#thread;
+    const path = readPath(thread);
     const isRepeatable = this.#prelude.isAtRepeatableCall &&
-      !this.#isOfRun(readPath(thread));
+      !this.#isOfRun(path);
+    if (isRepeatable) this.#paths.add(path);
     // An event loop keeps its poller, whereas a test for that call closes it at once.
     const opensPoller = thread.get(REGISTERS.call) === SYSCALL.epoll_create1;
     if (isRepeatable && !opensPoller) return true;
@@ -140,7 +144,7 @@ class Recording {
     thread.storeRegisters();
     if (this.#descriptors.size > 0) return;
     this.#checkpoint?.discard();
-    this.#checkpoint = new Checkpoint(thread, this.#prelude.state);
+    this.#checkpoint = new Checkpoint(thread, this.#prelude.state, this.#paths);
   }
 }
 

@@ -37,7 +37,7 @@ const ALWAYS: readonly CallName[] = [
   "brk", "munmap", "mprotect", "mremap", "arch_prctl", "rseq", "set_robust_list",
   "set_tid_address", "rt_sigaction", "rt_sigprocmask", "sigaltstack", "prlimit64",
   "fstat", "lseek", "getdents64", "getcwd", "epoll_create1", "uname", "sysinfo",
-  "getpid", "gettid", "getuid", "geteuid", "getgid", "getegid", "capget",
+  "gettid", "getuid", "geteuid", "getgid", "getegid", "capget",
   "sched_getaffinity", "clock_gettime", "gettimeofday", "time",
 ];
 

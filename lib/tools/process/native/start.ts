@@ -16,13 +16,10 @@ import type { Thread } from "./tasks.ts";
 import type { TraceSettings } from "./trace_settings.ts";
 import type { Vdso } from "./vdso.ts";
 
-/**
- * The most checkpoints of one thread. Each keeps about as much memory as a node. Runs of
- * five nodes need 16, and only runs of more than 16 nodes need more than this.
- */
-const MAX_CHECKPOINTS = 40;
 /** The clocks of two preludes are this far apart, in ns, because some programs take the time for an id. */
 const CLOCK_DISTANCE_NS = 37_003;
+/** Each generation shifts those clocks by this much, in ns. */
+const CLOCK_SHIFT_NS = 7919;
 
 /** The parts of a node that exist before its process. */
 interface Parts {
@@ -45,21 +42,20 @@ export class Start {
   /** @throws {Error} The program can't be started, or tracing is refused. The parts are then closed. */
   constructor(
     argv: readonly string[],
-    { clock, index }: GuestHost,
+    { clock, variant }: GuestHost,
     settings: TraceSettings,
     parts: Parts,
   ) {
-    const { env, cwd, pace, checkpoints, reports, favoursMain } = settings;
+    const { env, cwd, checkpoints, reports, favoursMain } = settings;
     this.#parts = parts;
     this.#settings = settings;
-    this.#preludeNs = clock.ns + index * CLOCK_DISTANCE_NS;
+    const shiftNs = variant.generation * CLOCK_SHIFT_NS % CLOCK_DISTANCE_NS;
+    this.#preludeNs = clock.ns + variant.number * CLOCK_DISTANCE_NS + shiftNs;
     // A later start, such as a restart, hardly ever has the same clock again.
     if (checkpoints && clock.sliceUs === 0 && !reports && !favoursMain) {
       const wallOffset = String(clock.wallOffsetNs);
-      this.#key = canonical(
-        [argv, env, cwd, index, wallOffset, pace.interleaves],
-      );
-      this.#checkpoint = checkpoints.get(this.#key);
+      this.#key = canonical([argv, env, cwd, variant, wallOffset]);
+      this.#checkpoint = checkpoints.find(variant.generation, this.#key);
     }
     try {
       this.pid = this.#createProcess(argv);
@@ -110,12 +106,10 @@ export class Start {
     clock.ns = Math.max(clock.ns, turnNs);
   }
 
-  /** Leaves a checkpoint for later runs, unless an earlier run has tried that. */
+  /** Leaves a checkpoint for later runs if the store wants one. */
   #record(prelude: Prelude, stepper: Stepper): void {
     const { checkpoints, isOfRun } = this.#settings;
-    const key = this.#key;
-    if (!checkpoints || key === undefined || checkpoints.has(key)) return;
-    if (checkpoints.size >= MAX_CHECKPOINTS) return;
-    checkpoints.set(key, recordPrelude(prelude, stepper, isOfRun));
+    if (this.#key === undefined) return;
+    checkpoints?.add(this.#key, () => recordPrelude(prelude, stepper, isOfRun));
   }
 }

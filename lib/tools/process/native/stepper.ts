@@ -19,6 +19,7 @@ import { GoMonitor } from "./go_monitor.ts";
 import { emulateFaulting } from "./instructions.ts";
 import { EVENT, PIPE_BUF, SIGNAL, STDIN } from "./linux.ts";
 import { type Observation, writesStdout } from "./observation.ts";
+import { readPath } from "./repeatable_calls.ts";
 import type { Scheduler } from "./scheduler.ts";
 import { acceptSignal } from "./signals.ts";
 import {
@@ -36,12 +37,13 @@ import {
   fatalSignalOf,
   hasEnded,
   INTERRUPTED,
+  type Position,
   signalOf,
   type Status,
 } from "./tracee.ts";
 import type { Vdso } from "./vdso.ts";
 import { Watchdog } from "./watchdog.ts";
-import { REGISTERS } from "./x86_64.ts";
+import { type CallName, callNameOf, REGISTERS } from "./x86_64.ts";
 
 /**
  * The duration of a write to stdout with `favoursMain`, in ns. It lets the main
@@ -51,6 +53,11 @@ const SLOW_WRITE_NS = 1e6;
 
 /** The event of a stop for a signal, or at the end of a system call. */
 const NO_EVENT = 0;
+
+/** The calls that open a file, with the position of their flags. */
+const OPEN_FLAGS: Partial<Record<CallName, Position>> = { open: 1, openat: 2 };
+/** The calls at which the filter stops a thread. */
+const STOPPING = [...HANDLED, ...Object.keys(OPEN_FLAGS) as CallName[]];
 
 /** The parts of a traced program that a {@linkcode Stepper} needs. */
 export interface StepperContext {
@@ -166,6 +173,21 @@ export class Stepper {
     return eventOf(status) === INTERRUPTED && !thread.wait;
   }
 
+  /** Loads the registers at a system call. Returns whether the call opens a file, and records that. */
+  #recordOpening(thread: Thread, status: Status): boolean {
+    if (hasEnded(status) || eventOf(status) !== EVENT.SECCOMP) return false;
+    thread.loadRegisters();
+    const name = callNameOf(thread.get(REGISTERS.call));
+    const position = name && OPEN_FLAGS[name];
+    if (position === undefined) return false;
+    this.#settings.outsideFiles.noteOpening({
+      path: readPath(thread),
+      flags: thread.int(position),
+      processId: thread.process.id,
+    });
+    return true;
+  }
+
   /**
    * Records a write to stdout. Returns whether the thread has stopped only
    * because it is observed, so that the stop must stay hidden.
@@ -187,7 +209,8 @@ export class Stepper {
     for (;;) {
       const status = thread.tryWait(); // `undefined` after a tick
       const isHidden = status !== undefined &&
-        this.#recordObservedStop(thread, status);
+        (this.#recordOpening(thread, status) ||
+          this.#recordObservedStop(thread, status));
       if (isHidden) {
         // The scheduler must not see this stop, or the run would differ.
         thread.resume(0, this.stopsAtAllCalls ? "any call" : "next stop");
@@ -233,7 +256,6 @@ export class Stepper {
   }
 
   #stoppedAtCall(thread: Thread): void {
-    thread.loadRegisters();
     thread.isAtCall = true;
     if (this.#settings.favoursMain && writesStdout(thread)) {
       thread.heldUntilNs = thread.node.clock.ns + SLOW_WRITE_NS;
@@ -268,15 +290,15 @@ export class Stepper {
    */
   #setUpFilter(thread: Thread): Uint8Array {
     if (this.#settings.pace.interleaves || this.#settings.favoursMain) {
-      return filterFor(HANDLED, "interleaving");
+      return filterFor(STOPPING, "interleaving");
     }
     const options = { stopsAtMessages: this.#observation !== undefined };
     if (!executableOf(thread.process.pid).canPollInput) {
-      return filterFor(HANDLED, "usual", options);
+      return filterFor(STOPPING, "usual", options);
     }
     setNonBlocking(thread, STDIN);
     thread.process.pollsInput = true;
-    return filterFor(HANDLED, "polling", options);
+    return filterFor(STOPPING, "polling", options);
   }
 
   /**

@@ -6,7 +6,7 @@ import type { Random } from "../../../util/random.ts";
 import type { GuestHost } from "../guest.ts";
 import type { ProcessExit } from "../machine.ts";
 import type { NodeClock } from "../node_clock.ts";
-import { firstProcessId } from "../process_ids.ts";
+import type { StartVariant } from "../start_variants.ts";
 import type { Breakpoints } from "./breakpoints.ts";
 import type { Forks } from "./forks.ts";
 import { libc, syscall } from "./libc.ts";
@@ -33,6 +33,7 @@ export interface TracedNode {
   readonly streamInodes: readonly (number | undefined)[];
   /** Chooses among threads. */
   readonly order: Random;
+  readonly variant: StartVariant;
   /** Gives the program's random bytes. */
   entropy: Random;
   /** The real time at which the node's test began, in ms since 1970. */
@@ -100,7 +101,9 @@ export interface Process {
 /** A thread of a node. */
 export class Thread extends Tracee {
   /** The id that the program sees. */
-  readonly id: number;
+  id: number;
+  /** The id that the thread had in its prelude. It stays valid, because the C library keeps a copy. */
+  preludeId: number | undefined;
   readonly process: Process;
   readonly node: TracedNode;
   /**
@@ -136,9 +139,8 @@ export class Tasks {
   readonly threads: Thread[] = [];
   #lastId: number;
 
-  /** @param nodeIndex Gives each node of a test its own range of ids. */
-  constructor(nodeIndex: number) {
-    this.#lastId = firstProcessId(nodeIndex) - 1;
+  constructor(firstId: number) {
+    this.#lastId = firstId - 1;
   }
 
   get processes(): Process[] {
@@ -151,7 +153,9 @@ export class Tasks {
 
   /** Returns the thread with an id that the program sees. */
   findThread(id: number): Thread | undefined {
-    return this.threads.find((thread) => thread.id === id);
+    return this.threads.find((thread) =>
+      thread.id === id || thread.preludeId === id
+    );
   }
 
   /** Adds a process with one thread. */

@@ -9,6 +9,7 @@ import { variablesFor } from "../../languages/runtimes.ts";
 import type { Guests } from "../guest.ts";
 import type { Pace } from "../machine.ts";
 import { NodeClock } from "../node_clock.ts";
+import { firstProcessId } from "../process_ids.ts";
 import {
   createRunFolder,
   differsBetweenRuns,
@@ -16,14 +17,16 @@ import {
   nodeWorkplaceIn,
   removeRunFolder,
 } from "../run_folder.ts";
+import { drawVariant } from "../start_variants.ts";
 import { pinToCore } from "./affinity.ts";
+import { CheckpointStore } from "./checkpoint_store.ts";
 import { Forks } from "./forks.ts";
 import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
+import { OutsideFiles } from "./outside_files.ts";
 import { OutputPipes } from "./pipes.ts";
 import { Refused } from "./spawn.ts";
-import type { Checkpoints } from "./checkpoint.ts";
-import type { TraceSettings } from "./trace_settings.ts";
+import type { TracerOptions, TraceSettings } from "./trace_settings.ts";
 import { TracedProgram } from "./traced_program.ts";
 import { eventOf, signalOf } from "./tracee.ts";
 import { startTicks } from "./watchdog.ts";
@@ -40,25 +43,21 @@ export const PLAIN_RUNS = 2;
 /** The number of a search's runs that this thread has begun. */
 let searchRuns = 0;
 /** The kernel ends their processes together with this thread, which traces them. */
-const checkpoints: Checkpoints = new Map();
+const checkpoints = new CheckpointStore();
 
 /** The result of {@linkcode tryBreakpoint}, once it is needed. */
 let hasBreakpoints: boolean | undefined;
 
-/**
- * Prepares this thread for tracing.
- *
- * @param core The position of the core to use.
- */
+/** Prepares this thread for tracing. */
 export function tracedGuests(
   pace: Pace,
-  core?: number,
-  folder?: string,
+  { core, folder, usesCheckpoints }: TracerOptions = {},
   onExec?: TraceSettings["onExec"],
 ): Guests {
-  // A folder is given to a search's worker, whose later runs get the same path.
   const directory = folder ?? createRunFolder();
-  const usesCheckpoints = folder !== undefined && ++searchRuns > PLAIN_RUNS;
+  const hasCheckpoints = usesCheckpoints && ++searchRuns > PLAIN_RUNS;
+  const realStartMs = Date.now();
+  const outsideFiles = new OutsideFiles(directory, realStartMs);
   const outputs = new OutputPipes();
   const forks = new Forks();
   const { cwd, env: folderEnv } = nodeWorkplaceIn(directory);
@@ -66,11 +65,12 @@ export function tracedGuests(
     pace,
     outputs,
     forks,
+    outsideFiles,
     isOfRun: (path: string) => differsBetweenRuns(path, directory),
-    checkpoints: usesCheckpoints ? checkpoints : undefined,
+    checkpoints: hasCheckpoints ? checkpoints : undefined,
     cwd,
     env: variablesFor({ ...process.env, ...folderEnv }, { ...pace, directory }),
-    realStartMs: Date.now(),
+    realStartMs,
     onExec,
     hasBreakpoints: () => hasBreakpoints ??= tryBreakpoint(),
   };
@@ -91,7 +91,11 @@ export function tracedGuests(
         favoursMain: program.favoursMain,
       });
     },
+    findLeftoverFile: () => outsideFiles.findLeftover(),
     close() {
+      for (const path of outsideFiles.written) {
+        checkpoints.discardReadersOf(path);
+      }
       stopTicks();
       unpin();
       outputs.close();
@@ -138,12 +142,13 @@ export function tryBreakpoint(): boolean {
 /** Traces a trivial program up to its first instruction. */
 function startShell(onExec?: TraceSettings["onExec"]): void {
   const pace = { busyMs: 0, interleaves: false };
-  const guests = tracedGuests(pace, undefined, undefined, onExec);
+  const guests = tracedGuests(pace, {}, onExec);
   let guest;
   try {
     guest = guests.create({ file: "/bin/sh", args: ["-c", ":"] }, {
       clock: new NodeClock(0),
-      index: 0,
+      processId: firstProcessId(0, 0),
+      variant: drawVariant(0, 0, false),
       random: (purpose) => new Random(0, purpose),
       output() {},
       log() {},

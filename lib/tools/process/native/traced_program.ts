@@ -81,11 +81,12 @@ export class TracedProgram implements Guest {
     const start = new Start(argv, host, settings, { streams, vdso });
     const node: TracedNode = {
       clock: host.clock,
-      tasks: new Tasks(host.index),
+      tasks: new Tasks(host.processId),
       timers: new Timers(),
       forks,
       streamInodes,
       order: host.random("threads"),
+      variant: host.variant,
       entropy: host.random("entropy"),
       realStartMs,
       calls: 0,

@@ -16,12 +16,19 @@ const entries = Buffer.alloc(1 << 15);
 export function measureUsage({ processes, threads }: Tasks): Usage {
   const usage = { bytes: 0, threads: threads.length, files: 0 };
   for (const { pid } of processes) {
-    for (const [, kib] of readProc(`${pid}/status`).matchAll(OWN_MEMORY)) {
-      usage.bytes += Number(kib) * 1024;
-    }
+    usage.bytes += measureMemory(pid);
     usage.files += countFiles(pid);
   }
   return usage;
+}
+
+/** Returns the memory of a process that no file backs, in bytes. */
+export function measureMemory(pid: number): number {
+  let bytes = 0;
+  for (const [, kib] of readProc(`${pid}/status`).matchAll(OWN_MEMORY)) {
+    bytes += Number(kib) * 1024;
+  }
+  return bytes;
 }
 
 /** Reads the executable file of each of a node's processes. */

@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs";
 import { programFile, runtimeOf } from "../../languages/runtimes.ts";
 import type { Guests } from "../guest.ts";
 import type { Pace } from "../machine.ts";
-import { firstProcessId } from "../process_ids.ts";
 import type { Launch } from "./channel.ts";
 import { loadModule } from "./load_module.ts";
 import { Thread } from "./thread.ts";
@@ -30,14 +29,14 @@ export async function openWasiGuests(
   const threads = new Map<string | number, Thread>();
   return {
     create({ args = [], env, node, reports }, host) {
-      const key = node ?? host.index;
+      const key = node ?? host.processId;
       const thread = threads.get(key) ?? Thread.take();
       threads.set(key, thread);
       const launch: Launch = {
         module,
         args,
         env,
-        pid: firstProcessId(host.index),
+        pid: host.processId,
         seed: host.random("bytes").int(SEEDS),
         pace,
         asksAtLocks: host.experiment !== undefined,

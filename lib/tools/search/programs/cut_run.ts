@@ -105,8 +105,9 @@ function withTiming(run: ScriptedRun, timing: number): ScriptedRun {
   const seed = new Random(run.seed, `timing ${timing}`).int(2 ** 32);
   // Slow nodes widen the window of a race.
   const isSlow = timing % SLOW_EVERY === 1;
-  if (!isSlow || !run.pace) return { ...run, seed };
-  return { ...run, seed, pace: { ...run.pace, busyMs: MAX_BUSY_MS } };
+  const retimed = { ...run, seed, startSeed: run.seed };
+  if (!isSlow || !run.pace) return retimed;
+  return { ...retimed, pace: { ...run.pace, busyMs: MAX_BUSY_MS } };
 }
 
 /** Returns the number of clients that a run has with only some of its nodes. */

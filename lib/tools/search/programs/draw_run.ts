@@ -46,6 +46,10 @@ export interface ScriptedRun extends TestOptions {
   maxStallMs?: number;
   /** A plan that replaces the thread switches that the seed would choose. */
   experiment?: ExperimentPlan;
+  /** The seed that chooses the variants of the nodes' starts, if a timing has replaced it. */
+  startSeed?: number;
+  /** Whether the nodes start without checkpoints, in a folder with a new path. */
+  startsAnew?: boolean | undefined;
   /** The shared memory through which the search follows the run. */
   live?: LiveRun;
 }

@@ -80,12 +80,12 @@ export class ProgramEngine implements Engine {
   }
 
   async #playTrial(
-    { seed, cut, demands }: Trial,
+    { seed, cut, demands, startsAnew }: Trial,
     isWanted: IsWanted,
     { skipsStacks }: { skipsStacks: boolean },
   ): Promise<ProgramRun> {
     const options = cutRun(await this.#source.draw(seed), cut);
-    const run = { ...options, skipsStacks };
+    const run = { ...options, skipsStacks, startsAnew };
     const played = await this.#playWhile(run, demands, isWanted);
     return { ...played, seed, cut, demands, options };
   }

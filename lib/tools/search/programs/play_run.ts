@@ -76,11 +76,33 @@ export async function playRun(
   });
   supervisor.start(test);
   const played = await test.run();
-  const result = judged(pauses?.describe(played) ?? played, demands);
+  const result = excuseLeftover(
+    judged(pauses?.describe(played) ?? played, demands),
+    machine.findLeftoverFile?.(),
+  );
   if (supervisor.overtime) withdrawPass(result, supervisor.overtime);
   countFrom(result, logs); // makes all times count from the first request
   const suspects = findSuspects(result, test, run);
   return { result, logs, suspects, record: pauses?.record };
+}
+
+/** Withdraws the failure and the hints of a run whose nodes have used an earlier run's file. */
+function excuseLeftover(
+  result: TestResult,
+  path: string | undefined,
+): TestResult {
+  const blamesNodes = result.outcome === "invalid" || result.hints.length > 0;
+  if (path === undefined || !blamesNodes) return result;
+  return {
+    ...result,
+    outcome: "unknown",
+    failure:
+      `the nodes used ${path}, which an earlier run had left. A seed repeats the random numbers and process ids in a file's name. Keep the nodes' files in their working directory, which is new in each run, or delete the old files`,
+    findings: [],
+    hints: [],
+    rejections: [],
+    threadError: undefined,
+  };
 }
 
 /**

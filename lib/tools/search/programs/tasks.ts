@@ -1,6 +1,7 @@
 /** Passes runs of programs to the workers, and their results back. */
 import { memoized } from "../../../util/memoized.ts";
 import { analyse, type Analysis } from "../../process/native/executable.ts";
+import { idPoolOf } from "../../process/process_ids.ts";
 import { createRunFolder, removeRunFolder } from "../../process/run_folder.ts";
 import { parseExact, stringifyExact } from "../../../util/exact_json.ts";
 import type { Demands } from "../judge.ts";
@@ -29,7 +30,7 @@ export function playIn(workers: Workers<Task>): Play {
   /** Each worker's runs use the same path, because its checkpoints contain that path. */
   const pathsByCore = new Map<number, string>();
   const analyseOnce = memoized(analyse);
-  return (run, demands) => {
+  const play: Play = (run, demands) => {
     const analysis = analyseOnce(run.bin);
     // A worker that is terminated can't remove its run's folder.
     let folder: string | undefined;
@@ -38,13 +39,35 @@ export function playIn(workers: Workers<Task>): Play {
       folder = undefined; // the worker's next run may create it again
     };
     return workers.use(async (worker, core) => {
-      folder = createRunFolder(pathsByCore.get(core));
-      pathsByCore.set(core, folder);
+      folder = createRunFolder(
+        run.startsAnew ? undefined : pathsByCore.get(core),
+      );
+      if (!run.startsAnew) pathsByCore.set(core, folder);
       const stallMs = worker.stallSeconds * 1000;
       const task = { run, demands, core, folder, stallMs, analysis };
       const played = await worker.ask<PlayedRun>(task).finally(removeFolder);
       return convertValuesInPlace(played, (text) => parseExact(String(text)));
     }).finally(removeFolder);
+  };
+  return withSeparateIds(play);
+}
+
+/** Returns the pool of a run's process ids. */
+export function poolOf({ seed, script, experiment }: ScriptedRun): number {
+  return idPoolOf(seed, script, experiment);
+}
+
+/** Makes runs with the same process ids take turns, so that living nodes never share an id. */
+export function withSeparateIds(play: Play): Play {
+  /** For each pool of ids, the end of its last run. */
+  const ends = new Map<number, Promise<void>>();
+  return async (run, demands) => {
+    const pool = poolOf(run);
+    const earlierEnd = ends.get(pool);
+    const end = Promise.withResolvers<void>();
+    ends.set(pool, end.promise);
+    await earlierEnd;
+    return await play(run, demands).finally(end.resolve);
   };
 }
 

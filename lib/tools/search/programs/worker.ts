@@ -7,7 +7,7 @@ import { unexpectedText } from "../../report/terminal/unexpected_error.ts";
 import { playRun } from "./play_run.ts";
 import { type Answer, toFailedAnswer } from "../watched_worker.ts";
 import { joinParent } from "../../process/worker_thread.ts";
-import { packForParent, type Task } from "./tasks.ts";
+import { packForParent, poolOf, type Task } from "./tasks.ts";
 
 /** The shortest time between two heartbeats, in ms. */
 const ALIVE_MS = 50;
@@ -27,7 +27,14 @@ const send = joinParent<Task, Answer>(async (task) => {
     const experiment = run.experiment
       ? new LockExperiment(run.experiment)
       : undefined;
-    const machine = await openMachine({ ...run, core, folder, experiment });
+    const machine = await openMachine({
+      ...run,
+      core,
+      folder,
+      experiment,
+      idPool: poolOf(run),
+      usesCheckpoints: !run.startsAnew,
+    });
     const played = await playRun(run, demands, machine, sendHeartbeat, stallMs);
     const record = played.record ?? experiment?.record;
     send({ done: packForParent({ ...played, record }) });

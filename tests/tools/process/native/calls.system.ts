@@ -9,11 +9,11 @@ import {
 } from "../../../support/process/transcript.ts";
 import {
   firstProcessId,
-  shuffleIndex,
+  idPoolOf,
 } from "../../../../lib/tools/process/process_ids.ts";
 
 /** The id of the first process of seed 1. */
-const ID = firstProcessId(shuffleIndex(0, 1));
+const ID = firstProcessId(idPoolOf(1), 0);
 
 const IMPORTS =
   "import ctypes, os, select, signal, struct, sys, threading, time\nlibc = ctypes.CDLL(None)\n";

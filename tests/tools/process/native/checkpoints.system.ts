@@ -1,17 +1,29 @@
 /** A program that is forked from a checkpoint does the same as one that is started anew. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { MAX_BYTES } from "../../../../lib/tools/process/native/checkpoint_store.ts";
 import { PLAIN_RUNS } from "../../../../lib/tools/process/native/traced_guests.ts";
-import { shuffleIndex } from "../../../../lib/tools/process/process_ids.ts";
 import { createRunFolder } from "../../../../lib/tools/process/run_folder.ts";
+import {
+  drawVariant,
+  SEEDS_PER_GENERATION,
+} from "../../../../lib/tools/process/start_variants.ts";
 import { byForm } from "../../../support/form.ts";
 import { PYTHON, transcriptOf } from "../../../support/process/transcript.ts";
 
-/** Seeds whose first process has the same id, and so the same checkpoint. */
-const SEEDS = [...Array(100).keys()]
-  .filter((seed) => shuffleIndex(0, seed) === 0).slice(0, 3);
+/** Seeds whose first process has the same variant, and so the same checkpoint. */
+const SEEDS = [...Array(SEEDS_PER_GENERATION).keys()]
+  .filter((seed) => drawVariant(seed, 0, false).number === 0).slice(0, 3);
+/** Seeds of the next generation, whose first processes have different variants. */
+const SEEDS_OF_VARIANTS = [0, 1, 2, 3].map((number) =>
+  Array.from(
+    { length: SEEDS_PER_GENERATION },
+    (_, i) => SEEDS_PER_GENERATION + i,
+  )
+    .find((seed) => drawVariant(seed, 0, false).number === number)!
+);
 
 for (let run = 0; run < PLAIN_RUNS; run++) {
   await transcriptOf(["/bin/true"], { folder: createRunFolder() });
@@ -23,7 +35,8 @@ func main() {
   line, _ := bufio.NewReader(os.Stdin).ReadString('\\n')
   fmt.Println(rand.Int(), time.Now().UnixNano(), os.Getpid(), line)
 }`;
-const PRINTS = "print(random.random(), time.time(), hash('a'), input())";
+const PRINTS =
+  "print(random.random(), time.time(), hash('a'), id([]), input())";
 
 /** The source of each program. Its first line of output starts with a random number. */
 const PYTHON_PROGRAMS = {
@@ -38,6 +51,8 @@ const PYTHON_PROGRAMS = {
     `f = open(__file__, "rb", 0)\nimport random, time\n${PRINTS}\nprint(f.read(9))`,
   "random bytes first":
     "import os\nprint(os.urandom(8).hex(), os.fstat(2).st_ino, input())",
+  "its ids":
+    `import os, signal, threading, time\nPID = os.getpid()\nimport random\n${PRINTS}\nassert PID == threading.get_native_id()\nt = threading.Thread(target=signal.pthread_kill, args=(threading.get_ident(), signal.SIGWINCH))\nt.start(), t.join(), print(PID)`,
   "a child process":
     `import random, subprocess, time\nsubprocess.run(["true"])\n${PRINTS}`,
 };
@@ -102,15 +117,34 @@ for (const command of [["node", "-p"], [Deno.execPath(), "eval", "-p"]]) {
     ]));
 }
 
-Deno.test("checkpoints: processes with different ids have different hashes of strings", async () => {
-  const seeds = [0, 1].map((id) =>
-    [...Array(100).keys()].find((seed) => shuffleIndex(0, seed) === id)!
-  );
+Deno.test("checkpoints: later seeds bring new hashes, addresses and times", async () => {
+  const code =
+    "import time; print(hash('a'), id(object()), id(bytes(9000)), time.time_ns())";
+  const folder = createRunFolder();
+  rmSync(folder, { recursive: true });
   const runs = await Array.fromAsync(
-    seeds,
-    (seed) => transcriptOf([PYTHON, "-c", "print(hash('a'))"], { seed }),
+    { length: 10 },
+    (_, generation) =>
+      transcriptOf([PYTHON, "-c", code], {
+        seed: generation * SEEDS_PER_GENERATION,
+        folder: createRunFolder(folder),
+      }),
   );
-  assertEquals(new Set(runs.flatMap(({ lines }) => lines)).size, 2);
+  const rows = runs.map(({ lines }) => lines[0]!.split(" "));
+  const countValues = (column: number) =>
+    new Set(rows.map((row) => row[column])).size;
+  // Two of the addresses may be equal by chance.
+  assert([0, 1, 2, 3].every((column) => countValues(column) > 8), `${rows}`);
+});
+
+inFolder("a file that a run changes is read again", async (folder) => {
+  const path = JSON.stringify(join(folder, "count"));
+  const code =
+    `import os\nprint(os.path.exists(${path}) and os.path.getsize(${path}))\nopen(${path}, "a").write("x")`;
+  const runFolder = createRunFolder();
+  rmSync(runFolder, { recursive: true });
+  const runs = await transcriptsOf([PYTHON, "-c", code], runFolder);
+  assertEquals(runs.flatMap(({ lines }) => lines), ["False", "1", "2"]);
 });
 
 Deno.test("checkpoints: an endless loop during the start is noticed", {
@@ -121,3 +155,27 @@ Deno.test("checkpoints: an endless loop during the start is noticed", {
   const { unsupported } = await transcriptOf([PYTHON, "-c", code], { folder });
   assertStringIncludes(`${unsupported}`, "Look for a loop that never ends");
 });
+
+inFolder(
+  "those of a large program stay within their limit of memory",
+  async (folder) => {
+    const script = join(folder, "main.py");
+    const bytes = Math.round(MAX_BYTES / 3);
+    writeFileSync(script, `table = bytearray(b"x") * ${bytes}\nprint("up")`);
+    const runFolder = createRunFolder();
+    rmSync(runFolder, { recursive: true });
+    const playAll = () =>
+      Array.fromAsync(
+        SEEDS_OF_VARIANTS,
+        (seed) =>
+          transcriptOf([PYTHON, script], {
+            seed,
+            folder: createRunFolder(runFolder),
+          }),
+      );
+    await playAll();
+    rmSync(script); // only a checkpoint can start the program now
+    const codes = (await playAll()).map(({ exit }) => exit.code);
+    assertEquals(codes, [0, 0, 2, 2]);
+  },
+);

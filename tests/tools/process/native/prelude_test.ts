@@ -1,4 +1,4 @@
-/** The first part of a start, which is the same for all seeds. */
+/** The first part of a start, which many seeds share. */
 import { assert, assertEquals } from "@std/assert";
 import { notDeepEqual } from "node:assert/strict";
 import {
@@ -14,13 +14,13 @@ import {
   STAT,
 } from "../../../../lib/tools/process/native/x86_64.ts";
 import { FILE_TYPE } from "../../../../lib/tools/process/native/linux.ts";
-import { shuffleIndex } from "../../../../lib/tools/process/process_ids.ts";
 import { differsBetweenRuns } from "../../../../lib/tools/process/run_folder.ts";
 import {
   A,
   B,
   FakeNode,
   firstRandomBytes,
+  ID,
   START_NS,
 } from "../../../support/process/fake_node.ts";
 import { FakeProgram } from "../../../support/process/fake_program.ts";
@@ -32,7 +32,7 @@ Deno.test("prelude: it takes no time, and ends before a call that is not repeata
     const times: number[] = [];
     using node = new FakeProgram(function* (task, { clock }) {
       for (
-        const call of ["getpid", "gettid", "sched_yield", "getpid"] as const
+        const call of ["gettid", "gettid", "sched_yield", "gettid"] as const
       ) {
         yield* task.call(call);
         times.push(clock.ns - START_NS);
@@ -49,7 +49,7 @@ Deno.test("prelude: it takes no time, and ends before a call that is not repeata
 Deno.test("prelude: it sees the clock of the launch, which then jumps to the node's own start", () => {
   const times: number[] = [];
   using node = new FakeProgram(function* (task, { clock }) {
-    for (const call of ["getpid", "sched_yield"] as const) {
+    for (const call of ["gettid", "sched_yield"] as const) {
       yield* task.call(call);
       times.push(clock.ns - START_NS);
     }
@@ -92,7 +92,8 @@ Deno.test("prelude: a call is repeatable only if it leaves the outside world as 
     [["ioctl", 0, 0x5401], ["ioctl", 0, 0x5421]],
     [["futex", A, 129], ["futex", A, 128]], // wake, or wait
     [["stat", A], ["read", 0]],
-    [["getpid"], ["clone"]],
+    [["gettid"], ["getpid"]],
+    [["brk"], ["clone"]],
     [["prctl", 0x53564d41], ["prctl", 1]],
   ];
   for (const pair of pairs) {
@@ -120,13 +121,19 @@ Deno.test("prelude: the files in a run's folder differ between runs, except for 
   assert(ofRun.every(differs) && !fixed.some(differs));
 });
 
-Deno.test("prelude: the processes of a run get different numbers, which the seed deals from a few", () => {
-  const numbersOf = (seed: number, length: number) =>
-    Array.from({ length }, (_, index) => shuffleIndex(index, seed));
-  const runs = Array.from({ length: 50 }, (_, seed) => numbersOf(seed, 25));
-  assert(runs.every((numbers) => new Set(numbers).size === 25));
-  assertEquals(new Set(runs.flat()).size, 32);
-  assertEquals(new Set(runs.map(([first]) => first)).size, 8);
+Deno.test("prelude: its thread has an id that no run changes, and which stays valid afterwards", () => {
+  using node = new FakeNode();
+  const vdso = { setReadingNs() {} };
+  const context = { thread: node.main, vdso } as unknown as PreludeContext;
+  const prelude = new Prelude(context);
+  const earlyId = node.call("gettid") as number;
+  node.main.signal = 1; // ends the prelude
+  prelude.finish();
+  assert(earlyId !== ID);
+  assertEquals(
+    [node.call("gettid"), node.call("getpid"), node.call("tkill", earlyId, 0)],
+    [ID, ID, 0],
+  );
 });
 
 Deno.test("prelude: a copy of a checkpoint takes over its state, but gets its own random bytes", () => {

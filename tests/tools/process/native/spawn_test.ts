@@ -93,7 +93,7 @@ function afterExec() {
   return node;
 }
 
-Deno.test("exec: the process maps the vDSO and installs the filter, and then looks untouched", () => {
+Deno.test("exec: the process maps the vDSO, shifts its addresses and installs the filter, and then looks untouched", () => {
   using node = afterExec();
   const filter = Buffer.alloc(24, 7);
   const seen: unknown[] = [];
@@ -111,11 +111,16 @@ Deno.test("exec: the process maps the vDSO and installs the filter, and then loo
   };
   prepareProcess(node.main, "/vdso", filter);
   assertEquals(
-    node.log,
+    node.log.map((call) =>
+      call.replace(/\b\d{4,}(?= 0 16418| 0 0 0 0 0)/, "GAP")
+    ),
     [
       `openat -100 ${SPARE} 2 0 0 0`,
       "mmap 0 8192 7 1 7 0",
       "close 7 0 0 0 0 0",
+      "mmap 0 GAP 0 16418 -1 0",
+      "brk 0 0 0 0 0 0",
+      "brk GAP 0 0 0 0 0",
       "prctl 38 1 0 0 0 0",
       "prctl 26 2 0 0 0 0",
       `seccomp 1 4 ${SPARE} 0 0 0`,
@@ -148,7 +153,7 @@ Deno.test("exec: the process gets the node's vDSO and random bytes, and no rando
   prepareProcess(node.main, "/vdso");
   assertEquals([node.longs(STACK_AT, 16), node.log.length], [
     stack(0x7000_0000),
-    3,
+    6,
   ]);
   assertEquals(
     node.memory.subarray(A, A + 17),
@@ -169,7 +174,7 @@ Deno.test("exec: a signal during the injected calls waits for the program", () =
     return tid;
   };
   prepareProcess(node.main, "/vdso");
-  assertEquals([node.main.signal, node.log.length], [10, 3]);
+  assertEquals([node.main.signal, node.log.length], [10, 6]);
 });
 
 Deno.test("exec: a refused call, a kill and a 32-bit program are errors", () => {

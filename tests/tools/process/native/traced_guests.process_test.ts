@@ -45,7 +45,7 @@ function kernelWith(...stops: number[]) {
 test("traced guests: a program runs in the run's folder, which its log hides, and nothing is left", () => {
   using kernel = kernelWith();
   const events: unknown[] = [];
-  const guests = tracedGuests({ busyMs: 0, interleaves: false }, 0);
+  const guests = tracedGuests({ busyMs: 0, interleaves: false }, { core: 0 });
   const cwd = guests.cwd!;
   const guest = guests.create({
     file: "/bin/node",

@@ -9,6 +9,8 @@ import {
   Unsupported,
 } from "../../../../lib/tools/process/guest.ts";
 import type { Refusal } from "../../../../lib/tools/process/machine.ts";
+import { OPEN } from "../../../../lib/tools/process/native/linux.ts";
+import { OutsideFiles } from "../../../../lib/tools/process/native/outside_files.ts";
 import { OutputPipes } from "../../../../lib/tools/process/native/pipes.ts";
 import type { TraceSettings } from "../../../../lib/tools/process/native/trace_settings.ts";
 import { TracedProgram } from "../../../../lib/tools/process/native/traced_program.ts";
@@ -220,7 +222,7 @@ Deno.test("tracer: a child inherits the filter, and a kill ends children first a
   ], [60, 2, 2, "traced"]);
   const count = (call: string) =>
     node.log.filter((line) => line.startsWith(`injected ${call}`)).length;
-  assertEquals([count("mmap"), count("seccomp")], [2, 1]);
+  assertEquals([count("openat"), count("seccomp")], [2, 1]);
   node.takeLog();
   program.kill();
   assertEquals([node.log, node.ours.size], [[
@@ -502,4 +504,23 @@ Deno.test("tracer: whichever step of a start fails, no pipe stays open", () => {
       assertEquals([calls >= failing, kernel.ours.size], [true, 0], where);
     }
   }
+});
+
+Deno.test("tracer: it notes the files that a node opens, without a stop that takes time", () => {
+  const outsideFiles = new OutsideFiles("/run", 0);
+  using node = new FakeProgram(
+    function* (task, { memory }) {
+      memory.write("/log\0", A);
+      memory.write("/lib\0", B);
+      yield* task.call("openat", [0, A, OPEN.WRONLY]);
+      yield* task.call("open", [B, OPEN.RDONLY, OPEN.WRONLY]);
+    },
+    {},
+    { outsideFiles },
+  );
+  node.run();
+  assertEquals([[...outsideFiles.written], node.clock.ns], [
+    ["/log"],
+    START_NS,
+  ]);
 });

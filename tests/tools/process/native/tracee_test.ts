@@ -41,9 +41,9 @@ Deno.test("tracee: a wait outlasts ticks, but fails for a thread that is no chil
   assertThrows(() => new Tracee(5).tryWait(), Error, "can't wait for thread 5");
 });
 
-Deno.test("tasks: each node has its own range of ids", () => {
+Deno.test("tasks: a node's ids start at its first id", () => {
   using node = new FakeNode();
-  assertEquals(new Tasks(2).addProcess(PID, node.node).id, 5_020_015);
+  assertEquals(new Tasks(5_020_015).addProcess(PID, node.node).id, 5_020_015);
 });
 
 Deno.test("tasks: the end of a process has its code or its signal, and signals its parent", () => {

@@ -1,5 +1,5 @@
 /** Single short runs of fake nodes, alone and side by side. */
-import { assertEquals, assertRejects } from "@std/assert";
+import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import type { Capacity, Load } from "../../../../lib/tools/process/capacity.ts";
 import { Dropped } from "../../../../lib/tools/search/engine.ts";
 import type { ScriptedRun } from "../../../../lib/tools/search/programs/draw_run.ts";
@@ -151,4 +151,18 @@ Deno.test("a run that is no longer wanted is dropped, before or after its start,
     Dropped,
   );
   assertEquals(starts, 1);
+});
+
+Deno.test("a run that has used an earlier run's file may pass, but gets no verdict instead of a failure", async () => {
+  const play = async (program: FakeProgram) => {
+    const machine = {
+      ...fakeMachine(program),
+      findLeftoverFile: () => "/a.log",
+    };
+    return (await playRun(runOf("1"), DEMANDS, machine)).result;
+  };
+  assertEquals((await play(echoes)).outcome, "valid");
+  const { outcome, findings, failure } = await play(() => () => ({ echo: 1 }));
+  assertEquals([outcome, findings], ["unknown", []]);
+  assertStringIncludes(failure!, "/a.log, which an earlier run had left");
 });

@@ -338,3 +338,18 @@ test("sim --bin: a failure is stored even if messages between nodes have no type
   );
   assertEquals([code, files.length], [1, 4]);
 });
+
+test("sim --bin: every seed of a search has the whole quiet time", async () => {
+  const seeds = 12;
+  let lateTimers = 0;
+  const compactsLate: FakeProgram = (node) => {
+    const messages: unknown[] = [];
+    node.sleep(59_000).then(() => lateTimers++);
+    return ({ type, message }) => {
+      if (type === "broadcast") messages.push(message);
+      return type === "read" ? { messages } : {};
+    };
+  };
+  await sim(`3a --bin BIN --seeds ${seeds} --recovery-time 60`, compactsLate);
+  assertEquals(lateTimers, seeds);
+});

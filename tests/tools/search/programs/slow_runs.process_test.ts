@@ -67,7 +67,7 @@ test("shrinking drops its attempts when its time is over", async () => {
   assert(isCutShort && small.result === found.result);
 });
 
-test("a slow run is shrunk without being played again", async () => {
+test("a slow run is shrunk before it is played again", async () => {
   using clock = stopClock();
   const { text, failed } = await sim(
     "1 --bin BIN --seed 1 --ops 20",
