@@ -18,6 +18,7 @@ export const KINDS_OF_PROGRAMS = [
   "slow-replies",
   "skip-removed",
   "stacks",
+  "surplus-call",
   "unhandled-rejection",
   "unreleased-lock",
   "waits",
