@@ -6,7 +6,7 @@
 import { Random } from "../../util/random.ts";
 
 /** Fewer seeds would bring new variants sooner, but each variant costs every worker a start. */
-export const SEEDS_PER_GENERATION = 100;
+export const SEEDS_PER_GENERATION = 128;
 /** A seed shuffles its processes in groups of this size, so that they meet in many pairs. */
 const GROUP_SIZE = 8;
 

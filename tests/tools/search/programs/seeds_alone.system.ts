@@ -1,5 +1,5 @@
 /** A seed inside a search plays the same run as that seed alone. Needs Python, Go and Node.js. */
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { singleRequest } from "../../../../lib/commands/challenges/arguments.ts";
 import { build } from "../../../../lib/commands/program/build.ts";
 import { SIM } from "../../../../lib/commands/sim/flags.ts";
@@ -141,4 +141,18 @@ Deno.test("more seeds find a collision of hashes that one start in 85 has", {
     "sim 2 --bin node.py --seeds 2000 --shrink-seconds 0",
   );
   assert(/^Seed \d+ of 2000 fails: .* both got/.test(stdout), stdout);
+});
+
+Deno.test("the repeat that finds source lines shows a Python node the same millisecond at its start", async () => {
+  using project = new Project({
+    "node.py": `import json, sys, time
+START = time.time_ns() // 10**6
+for line in sys.stdin:
+    message = json.loads(line); body = message["body"]
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "echo": START}
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)`,
+  });
+  const { stdout } = await project.gyre("sim 1 --bin node.py --seed 1 --ops 1");
+  assertStringIncludes(stdout, "node.py:");
+  assertEquals(new Set(stdout.match(/\b\d{13}\b/g)).size, 1, stdout);
 });

@@ -141,7 +141,16 @@ def looping_thread() -> int | None:
 
 
 def start(folder: str) -> None:
-    exit_now, pid = os._exit, os.getpid()
+    exit_now = os._exit
+    # Asking for the process id would end the node's prelude, and so change its clock.
+    is_child = False
+
+    def note_fork() -> None:
+        nonlocal is_child
+        is_child = True
+
+    if hasattr(os, "register_at_fork"):
+        os.register_at_fork(after_in_child=note_fork)
 
     def report(frame: FrameType | None = None, looping: int | None = None) -> None:
         counters.freeze()
@@ -162,7 +171,7 @@ def start(folder: str) -> None:
             exit_now(code)
 
     def report_and_exit(status: int) -> None:
-        if os.getpid() != pid or not isinstance(status, int):
+        if is_child or not isinstance(status, int):
             exit_now(status)
         exits.note_call(stack_of(callers(sys._getframe())))
         # The other threads must send nothing while the report is written.
