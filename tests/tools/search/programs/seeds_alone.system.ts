@@ -75,17 +75,24 @@ async function playSearches(
 
 for (const name of ["gossip.py", "gossip.go", "gossip.mjs"]) {
   Deno.test(`each seed of a search is the same as that seed alone: ${name}`, async () => {
-    // No build of a new project is saved yet. The search gets the one that is saved here.
-    using searched = new Project({ [name]: readFixture(name) });
-    using alone = new Project({ [name]: readFixture(name) });
-    await prepare(searched.path(name), "correct");
+    // The paths have the same length, which decides a node's addresses.
+    const paths = [`a/${name}`, `b/${name}`];
+    using project = new Project(
+      Object.fromEntries(paths.map((path) => [path, readFixture(name)])),
+    );
+    const [searched, alone] = paths.map((path) => project.path(path)) as [
+      string,
+      string,
+    ];
+    // No build of a new file is saved yet. The search gets the one that is saved here.
+    await prepare(searched, "correct");
     for (
       const [argument, outcome] of [["correct", "valid"], [
         "faulty",
         "invalid",
       ]] as const
     ) {
-      const all = await playSearches(searched.path(name), argument, [SEARCH], {
+      const all = await playSearches(searched, argument, [SEARCH], {
         startsAnew: false,
       });
       const inSearch = all.slice(-COMPARED);
@@ -94,7 +101,7 @@ for (const name of ["gossip.py", "gossip.go", "gossip.mjs"]) {
         seeds: 1,
       }));
       assertEquals(
-        await playSearches(alone.path(name), argument, singles, {
+        await playSearches(alone, argument, singles, {
           startsAnew: true,
         }),
         inSearch,
