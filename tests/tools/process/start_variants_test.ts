@@ -26,6 +26,11 @@ Deno.test("variants: the processes of a run differ, and the seeds of a generatio
   assertEquals(new Set(runs.map(([first]) => first)).size, 8);
 });
 
+Deno.test("variants: their numbers count from 0, so that no prelude's clock is behind its test", () => {
+  const numbers = range(16).map((index) => drawVariant(1, index, false).number);
+  assertEquals(numbers.sort((a, b) => a - b), range(16));
+});
+
 Deno.test("variants: more seeds keep bringing new ones", () => {
   const count = (generations: number) =>
     new Set(

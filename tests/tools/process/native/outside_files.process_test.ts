@@ -51,3 +51,10 @@ test("leftovers: one call suffices if the name has a UUID or the process id, unl
     ], [true, true, false]);
   }
 });
+
+test("leftovers: a file that the run creates is none", () => {
+  const files = new OutsideFiles("/other", Infinity);
+  const path = `/no such folder/${UUID}`;
+  files.noteOpening({ path, flags: RDWR, processId: PROCESS_ID });
+  assertEquals(files.findLeftover(), undefined);
+});
