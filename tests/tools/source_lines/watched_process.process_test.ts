@@ -145,6 +145,8 @@ test("the stacks of an endless loop are kept, although the process has asked for
     seed: 1,
     startMs: 0,
     index: 0,
+    processId: 1,
+    variant: { generation: 0, number: 0, interleaves: false },
     busyMs: 0,
   };
   const machine = {

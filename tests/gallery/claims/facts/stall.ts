@@ -23,7 +23,8 @@ function findPartition(seconds: string, nodes: string, run: Run) {
   );
 }
 
-function isolates({ drops }: Run["events"][0], cutOff: string[], run: Run) {
+function isolates(fault: object, cutOff: string[], run: Run) {
+  const { drops } = fault as { drops?: object };
   const others = run.nodes.filter((node) => !cutOff.includes(node));
   return others.every((node) => `${Object(drops)[node]}` === `${cutOff}`);
 }
@@ -34,7 +35,7 @@ function findNamedPartition(run: Run) {
     /^a partition isolated (.+?) from ([\d.]+) s/.exec(text) ?? []
   );
   const fault = findPartition(seconds, nodes, run);
-  if (fault === undefined) return undefined;
+  if (fault?.e !== "fault") return undefined;
   return {
     cutOff: itemsOf(nodes),
     fromMs: fault.t,

@@ -8,6 +8,8 @@ import {
   Unsupported,
 } from "../../../../lib/tools/process/guest.ts";
 import type { NodeExperiment } from "../../../../lib/tools/process/lock_experiment.ts";
+import { firstProcessId } from "../../../../lib/tools/process/process_ids.ts";
+import { drawVariant } from "../../../../lib/tools/process/start_variants.ts";
 import {
   MachineError,
   type ProcessExit,
@@ -84,7 +86,8 @@ function withGuests<T>(
       const guest = guests.create({ file, ...options }, {
         clock,
         experiment,
-        index: started.length,
+        processId: firstProcessId(0, started.length),
+        variant: drawVariant(seed, started.length, false),
         random: (purpose) => new Random(seed, purpose),
         output: (bytes) => seen.stdout = Buffer.concat([seen.stdout, bytes]),
         log: (bytes) => seen.stderr += new TextDecoder().decode(bytes),
