@@ -6,7 +6,7 @@ import { gyreAt, nodes } from "./nodes.ts";
 import { oneAtATime, pump } from "./pipe_echoes.ts";
 import { answered, reapedSoon } from "./pipe_rpcs.ts";
 
-const BASE = "f8e3e4a1";
+const BASE = "3ab41e45";
 
 const BARE = "TextLineStream";
 const LAYERS_MAIN = "bench/ceilings/layers.ts";
