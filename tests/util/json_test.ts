@@ -2,6 +2,7 @@ import { assertEquals, assertThrows } from "@std/assert";
 import { canonical } from "../../lib/util/canonical.ts";
 import { copyJson } from "../../lib/util/copy_json.ts";
 import { parseJson, stringifyJson } from "../../lib/util/json.ts";
+import { WholeFloat } from "../../lib/util/whole_float.ts";
 import fc from "../support/fast_check.ts";
 import { jsonWithIntegers, nest } from "../support/json_with_integers.ts";
 
@@ -56,6 +57,7 @@ Deno.test("stringifyJson: a value that is too deep for JSON.stringify is written
     { toJSON: (key: unknown) => key },
     { first: undefined, second: 1, third: Symbol() },
     parseJson("{}"),
+    new WholeFloat(2),
   ];
   const anything = fc.array(fc.anything({ withSparseArray: true }));
   await fc.assert(
@@ -90,6 +92,7 @@ Deno.test("copyJson: a bigint becomes what a receiver would see", () => {
 
 Deno.test("canonical: an integer equals no string, and no other integer", () => {
   const values = [2n ** 64n, 2n ** 64n + 1n, `${2n ** 64n}`, 5, "\0number 5"];
+  assertEquals(canonical([new WholeFloat(5)]), "[5.0]");
   assertEquals(new Set(values.map(canonical)).size, values.length);
   assertEquals(
     canonical({ b: 5n, a: [2n ** 64n] }),

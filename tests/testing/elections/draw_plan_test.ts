@@ -12,6 +12,13 @@ const PLANS = SEEDS.map((seed) => drawElectionPlan(seed));
 const listRequests = ({ steps }: ElectionPlan): KeyRequest[] =>
   steps.flatMap((step) => step.kind === "request" ? step.request : []);
 
+Deno.test("each plan ends with the demand that nodes catch up", () => {
+  for (const { steps } of PLANS) {
+    const last = steps.at(-1);
+    assert(last?.kind === "probe" && last.needsCatchUp);
+  }
+});
+
 Deno.test("a key's first request writes it, and no value is stored twice", () => {
   for (const plan of PLANS) {
     const keys = new Set<number>();

@@ -36,6 +36,17 @@ Deno.test("a stall counts the outcomes of its own probe, and of no other request
   assertEquals([finding?.outcome, finding?.period], ["fail", STALL]);
 });
 
+Deno.test("a stall in a partition names both minorities, and counts no request of a later partition", () => {
+  const partition = { behind: ["n1"], cutOff: ["n2"] };
+  const history = historyOf(SILENT, { ...REFUSED, invokedAt: STALL.untilMs });
+  const [finding] = checkRecovery({ ...STALL, partition }, history);
+  assertEquals(
+    finding?.text,
+    `the cluster served without n1, but after n1 had returned, it didn't serve without n2. In 70 s, 1 "write" got no reply`,
+  );
+  assertEquals([finding?.kind, finding?.cutOff], ["no-recovery", ["n2"]]);
+});
+
 Deno.test("a stall names the request that has waited longest, and then the latest refusal", () => {
   const history = historyOf({ status: "ok" }, REFUSED, SILENT, SILENT, REFUSED);
   assertEquals(checkRecovery(STALL, history)[0]?.operations, [2, 4]);

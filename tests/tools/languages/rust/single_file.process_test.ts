@@ -24,7 +24,7 @@ interface Fakes {
 function fakeToolchain({ inputs, module = "", onCheck, onCompile }: Fakes) {
   const folder = folderWith({ "main.rs": "// external link", "m.rs": module });
   const checksums = ["main.rs", "m.rs"]
-    .map((file) => `# checksum:a file_len:1 ${join(folder, file)}\n`);
+    .map((file) => `# checksum:blake3=a1 file_len:16 ${join(folder, file)}\n`);
   Deno.writeTextFileSync(
     join(folder, "node-1.d"),
     inputs ?? checksums.join(""),
