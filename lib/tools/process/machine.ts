@@ -235,7 +235,7 @@ export interface Machine {
    */
   start(options: ProcessOptions): Promise<NodeProcess>;
   /**
-   * Returns the path of a file that the programs have both written and read, and that an
+   * Returns the path of a file of their own that the programs have read, and that an
    * earlier run had left outside their working directory. Only the tracer can tell.
    */
   findLeftoverFile?: (() => string | undefined) | undefined;

@@ -4,7 +4,7 @@
  * node can find an earlier run's data in a file that it takes to be new.
  */
 import { statSync } from "node:fs";
-import { isAbsolute } from "node:path";
+import { basename, isAbsolute } from "node:path";
 import { orElse } from "../../../util/or_else.ts";
 import { OPEN } from "./linux.ts";
 
@@ -26,7 +26,7 @@ export class OutsideFiles {
   /** The files that a node has opened for writing. */
   readonly written: Set<string> = new Set();
   readonly #read = new Set<string>();
-  /** The written files whose earlier contents a node could see. */
+  /** The nodes' own files whose earlier contents they could see. */
   readonly #old = new Set<string>();
   readonly #folder: string;
   readonly #startMs: number;
@@ -47,10 +47,13 @@ export class OutsideFiles {
       const erasesUnread = flags & OPEN.TRUNC && !this.#read.has(path);
       if (!erasesUnread && this.#isOld(opening)) this.#old.add(path);
     }
+    // A node that finds all its data in the old file may never write to it.
+    const readsOwnFile = !writes && hasFreshName(basename(path), opening);
+    if (readsOwnFile && this.#isOld(opening)) this.#old.add(path);
     if (!writes || expectsNewFile(opening)) this.#read.add(path);
   }
 
-  /** Returns a file that the nodes both write and read, and that an earlier run has left. */
+  /** Returns a file of the nodes' own that they read, and that an earlier run has left. */
   findLeftover(): string | undefined {
     return [...this.#old].find((path) => this.#read.has(path));
   }
@@ -66,7 +69,12 @@ export class OutsideFiles {
  * Whether a call that writes also depends on the file's being new. The mode alone doesn't
  * show that, because many programs open a log for reading and writing.
  */
-function expectsNewFile({ path, flags, processId }: Opening): boolean {
-  const hasFreshName = UUID.test(path) || path.includes(String(processId));
-  return hasFreshName && (flags & (OPEN.RDWR | OPEN.EXCL)) !== 0;
+function expectsNewFile(opening: Opening): boolean {
+  return hasFreshName(opening.path, opening) &&
+    (opening.flags & (OPEN.RDWR | OPEN.EXCL)) !== 0;
+}
+
+/** Whether a name would differ in each real run. */
+function hasFreshName(name: string, { processId }: Opening): boolean {
+  return UUID.test(name) || name.includes(String(processId));
 }

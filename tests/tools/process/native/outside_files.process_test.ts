@@ -1,7 +1,7 @@
 /** The files that an earlier run has left outside the run's folder. */
 import { assertEquals } from "@std/assert";
-import { rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { OPEN } from "../../../../lib/tools/process/native/linux.ts";
 import { OutsideFiles } from "../../../../lib/tools/process/native/outside_files.ts";
 import { test } from "../../../support/permissions.ts";
@@ -18,6 +18,7 @@ function isLeftover(
   const folder = Deno.makeTempDirSync();
   try {
     const path = join(folder, name);
+    mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text);
     const files = new OutsideFiles(isInside ? folder : "/other", startMs);
     for (const flags of openings) {
@@ -47,9 +48,14 @@ test("leftovers: one call suffices if the name has a UUID or the process id, unl
     assertEquals([
       isLeftover([RDWR], { name }),
       isLeftover([WRONLY | EXCL], { name, text: "" }),
+      isLeftover([RDONLY], { name }),
       isLeftover([WRONLY], { name }),
-    ], [true, true, false]);
+    ], [true, true, true, false]);
   }
+});
+
+test("leftovers: a program may read its source from a folder with a UUID", () => {
+  assertEquals(isLeftover([RDONLY], { name: `${UUID}/node.py` }), false);
 });
 
 test("leftovers: a file that the run creates is none", () => {
