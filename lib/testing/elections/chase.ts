@@ -366,14 +366,14 @@ export class Chase {
 
   /**
    * Demands that the cluster serves without as many nodes as it has done before, but
-   * with those that fell behind then. Without a leader's heartbeats to all nodes, some
-   * nodes may be spares that never store anything, so nothing is demanded.
+   * with those that fell behind then. Nothing is demanded unless the leader has
+   * changed: if roles are fixed, those nodes may be spares that never store anything.
    */
   *#demandCatchUp(step: ProbeStep): Waiting {
     const behind = this.#behind;
     this.#behind = []; // the demand is made only once
-    const hasHeartbeats = this.leadership.heartbeatType !== undefined;
-    if (behind.length === 0 || !hasHeartbeats) return;
+    const leaders = new Set(this.leadership.takeovers.map(({ node }) => node));
+    if (behind.length === 0 || leaders.size < 2) return;
     const [cutOff = [], ...alternatives] = this.#roles.listOtherMinorities(
       behind,
     );
@@ -385,7 +385,7 @@ export class Chase {
       untilMs: this.#nowMs,
       partition: { behind, cutOff },
     };
-    // A protocol may depend on one fixed node, even if that sends no heartbeats.
+    // A protocol may depend on one fixed node besides its leader.
     for (const others of alternatives) {
       if (hasServed) break;
       this.#isolate(others);

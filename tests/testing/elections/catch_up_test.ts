@@ -2,6 +2,7 @@
 import { assertEquals } from "@std/assert";
 import {
   type ClusterOptions,
+  CUT,
   HEAL,
   play,
   READ,
@@ -12,7 +13,9 @@ const PROBE = { kind: "probe" } as const;
 const LAST_PROBE = { ...PROBE, needsCatchUp: true, awaits: "replies" } as const;
 const AWAY = { kind: "cut", isolates: "followers" } as const;
 const BACK = { ...HEAL, awaits: "replies" } as const;
-const STEPS = [PROBE, AWAY, WRITE, BACK, LAST_PROBE];
+/** The leader changes from a to b. */
+const START = [PROBE, CUT, HEAL];
+const STEPS = [...START, AWAY, WRITE, BACK, LAST_PROBE];
 
 /** Returns a cluster that needs a majority, and whose first absent nodes never catch up. */
 function withStuckNodes(options: ClusterOptions = {}): ClusterOptions {
@@ -27,8 +30,9 @@ function withStuckNodes(options: ClusterOptions = {}): ClusterOptions {
   };
 }
 
+/** Returns the minorities that were cut off after the first leader. */
 const listCuts = (events: string[]) =>
-  events.flatMap((event) => /^cut (.*)/.exec(event)?.[1] ?? []);
+  events.flatMap((event) => /^cut (.*)/.exec(event)?.[1] ?? []).slice(1);
 
 Deno.test("a cluster whose absent nodes never catch up stalls, whichever other nodes are cut off", () => {
   for (const nodes of ["abc", "abcd", "abcde"]) {
@@ -52,10 +56,10 @@ Deno.test("a healthy cluster keeps its leader, and ends on a whole network", () 
   for (const nodes of ["abc", "abcde"]) {
     const { chase, events } = play(STEPS, { nodes });
     const [, cut] = listCuts(events);
-    assertEquals([chase.stall, cut?.includes("a")], [undefined, false]);
+    assertEquals([chase.stall, cut?.includes("b")], [undefined, false]);
     assertEquals(events.slice(-5), [
       `cut ${cut}`,
-      ...["write a", "read a", "write a", "read a"],
+      ...["write b", "read b", "write b", "read b"],
     ]);
   }
 });
@@ -74,9 +78,9 @@ Deno.test("only a write that succeeds during a partition shows that a cluster ca
     cutOff.length === 0;
   const cases = [
     play(STEPS, { serves: needsAll }),
-    play([PROBE, AWAY, READ, BACK, LAST_PROBE], withStuckNodes()),
+    play([...START, AWAY, READ, BACK, LAST_PROBE], withStuckNodes()),
     // The reply comes only after the partition.
-    play([PROBE, AWAY, WRITE, HEAL, LAST_PROBE], withStuckNodes()),
+    play([...START, AWAY, WRITE, HEAL, LAST_PROBE], withStuckNodes()),
   ];
   for (const { chase, events } of cases) {
     assertEquals([chase.stall, listCuts(events).length], [undefined, 1]);
@@ -84,14 +88,14 @@ Deno.test("only a write that succeeds during a partition shows that a cluster ca
 });
 
 Deno.test("a write on a whole network doesn't hide the nodes that fell behind", () => {
-  const steps = [PROBE, AWAY, WRITE, BACK, WRITE, LAST_PROBE];
+  const steps = [...START, AWAY, WRITE, BACK, WRITE, LAST_PROBE];
   assertEquals(play(steps, withStuckNodes()).chase.stall !== undefined, true);
 });
 
-Deno.test("no node need catch up before the last probe, without heartbeats, or after a loss of data", () => {
+Deno.test("no node need catch up before the last probe, under a fixed leader, or after a loss of data", () => {
   const cases = [
-    play([PROBE, AWAY, WRITE, BACK, PROBE], withStuckNodes()),
-    play(STEPS, withStuckNodes({ heartbeatMs: 1e8 })),
+    play([...START, AWAY, WRITE, BACK, PROBE], withStuckNodes()),
+    play([PROBE, AWAY, WRITE, BACK, LAST_PROBE], withStuckNodes()),
     play(STEPS, withStuckNodes({ mustRecover: false })),
   ];
   for (const { chase } of cases) assertEquals(chase.stall, undefined);
