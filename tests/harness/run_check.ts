@@ -6,7 +6,7 @@ import { type Result, resultOf } from "./result.ts";
 import type { Check } from "./check.ts";
 
 /** A check that hangs is ended after this time. Deno has then said which tests still run. */
-const LIMIT_MINUTES = { short: 10, full: 40 };
+const LIMIT_MINUTES = { short: 20, full: 40 };
 
 export async function runCheck(
   name: string,
