@@ -75,7 +75,13 @@ for (const name of OTHER_PROTOCOLS) {
 
 if (isFull) {
   Deno.test("Gyre's own node passes", async () => {
-    await assertPasses([...GYRE, "lin-kv"], RAFT_SEEDS);
+    const { code, text } = await searchProgram([...GYRE, "lin-kv"], RAFT_SEEDS);
+    assertEquals(code, 0, text);
+    // Deno's start can take longer than a peer waits for its first election.
+    const otherHints = text.split("\n").filter((line) =>
+      line.includes("Hint:") && !line.includes('had answered "init"')
+    );
+    assertEquals(otherHints, [], text);
   });
 
   for (const node of ["raft.py", "full_raft.py"] as const) {
