@@ -25,10 +25,15 @@ const OTHER_PROTOCOLS = [
   "two_groups",
 ];
 
-async function assertPasses(bin: readonly string[], flags: string) {
+async function assertPasses(
+  bin: readonly string[],
+  flags: string,
+  allowedHint?: RegExp,
+) {
   const { code, text } = await searchProgram(bin, flags);
   assertEquals(code, 0, text);
-  assert(!text.includes("Hint:"), text);
+  const hints = text.split("\n").filter((line) => line.includes("Hint:"));
+  assertEquals(hints.filter((hint) => !allowedHint?.test(hint)), [], text);
   return text;
 }
 
@@ -75,13 +80,8 @@ for (const name of OTHER_PROTOCOLS) {
 
 if (isFull) {
   Deno.test("Gyre's own node passes", async () => {
-    const { code, text } = await searchProgram([...GYRE, "lin-kv"], RAFT_SEEDS);
-    assertEquals(code, 0, text);
     // Deno's start can take longer than a peer waits for its first election.
-    const otherHints = text.split("\n").filter((line) =>
-      line.includes("Hint:") && !line.includes('had answered "init"')
-    );
-    assertEquals(otherHints, [], text);
+    await assertPasses([...GYRE, "lin-kv"], RAFT_SEEDS, /had answered "init"/);
   });
 
   for (const node of ["raft.py", "full_raft.py"] as const) {
