@@ -18,10 +18,13 @@ const MESSAGES = 500_000;
 const NODES = 25;
 const SHOW = new URL("../lib/commands/show/main.ts", import.meta.url).href;
 const CONFIG = fileURLToPath(new URL("../deno.json", import.meta.url));
-const OPTIONS = [[], ["--json"], ["--node", "n1"], ["--value", "47"], [
-  "--key",
-  "7",
-]];
+const OPTIONS = [
+  [],
+  ["--json"],
+  ["--node", "n1"],
+  ["--value", "47"],
+  ["--key", "7"],
+];
 
 function messageOf(m: number, length: number): SentMessage {
   const [src, dest] = [`n${m % NODES}`, `n${(m + 1) % NODES}`];

@@ -233,14 +233,14 @@ async function report(): Promise<{ text: string }> {
 ## Goals
 
 ${
-    markdownTable([["", "ms", "at most", "met"], ...goals], {
-      align: ["l", "r", "r", "l"],
-    })
-  }
+  markdownTable([["", "ms", "at most", "met"], ...goals], {
+    align: ["l", "r", "r", "l"],
+  })
+}
 
 - The cluster has 3 nodes and the default settings: an election timeout of ${DEFAULT_MS} to ${
-    2 * DEFAULT_MS
-  } ms, and a heartbeat every 50 ms.
+  2 * DEFAULT_MS
+} ms, and a heartbeat every 50 ms.
 - The comparison with echo uses real processes, no latency, and 1,000 requests per second.
 - Downtime is the time until an operation succeeds: the median and the maximum of ${SEEDS} seeds. The goal applies to the maximum; after a crash, it is two election timeouts. The partition isolates every node.
 - Exponential latency is 100 ms on average, but one message in a hundred takes 460 ms or more. An election and its first entry take three round trips of such messages.
@@ -248,29 +248,27 @@ ${
 ## Latencies and messages
 
 ${
-    markdownTable([
-      [
-        "nodes",
-        "latency, ms",
-        "operations/s",
-        "at the leader, ms: p50 / p99",
-        "at a follower, ms: p50 / p99",
-        "messages between nodes/operation",
-      ],
-      ...rates,
-    ], { align: "r" })
-  }
+  markdownTable([
+    [
+      "nodes",
+      "latency, ms",
+      "operations/s",
+      "at the leader, ms: p50 / p99",
+      "at a follower, ms: p50 / p99",
+      "messages between nodes/operation",
+    ],
+    ...rates,
+  ], { align: "r" })
+}
 
 Peak throughput with all nodes in one thread and ${AT_ONCE} operations in flight, half of them writes:
 
 ${
-    markdownTable([
-      ["nodes", "operations/s", "ms: p50", "p99"],
-      ...[...most].map(([nodes, rows]) =>
-        [nodes, ...medians(rows)].map(format)
-      ),
-    ], { align: "r" })
-  }
+  markdownTable([
+    ["nodes", "operations/s", "ms: p50", "p99"],
+    ...[...most].map(([nodes, rows]) => [nodes, ...medians(rows)].map(format)),
+  ], { align: "r" })
+}
 
 - Latency is the one-way delay between nodes. An operation takes one round trip at the leader, and two at a follower.
 - Throughput is measured in the thread's CPU time, because the machine is shared.
@@ -278,22 +276,22 @@ ${
 ## The election timeout
 
 ${
-    markdownTable([
-      [
-        "latency, ms",
-        "shortest election timeout, ms",
-        "downtime after the leader's crash, ms: median / maximum",
-        "needless elections in 10 s",
-      ],
-      ...timeouts,
-    ], { align: "r" })
-  }
+  markdownTable([
+    [
+      "latency, ms",
+      "shortest election timeout, ms",
+      "downtime after the leader's crash, ms: median / maximum",
+      "needless elections in 10 s",
+    ],
+    ...timeouts,
+  ], { align: "r" })
+}
 
 Each row has 3 nodes, ${SEEDS} seeds and 200 operations/s. The leader crashes after 10 s without faults. Every election in that time is needless, except the first.
 
 Measured by \`deno task bench raft\` on ${
-    machine({})
-  }. Except for throughput and the comparison with echo, the figures come from simulation, and are the same on every machine. Clients' messages have no latency, as in Maelstrom. [maelstrom.md](maelstrom.md) has results with a real Maelstrom.
+  machine({})
+}. Except for throughput and the comparison with echo, the figures come from simulation, and are the same on every machine. Clients' messages have no latency, as in Maelstrom. [maelstrom.md](maelstrom.md) has results with a real Maelstrom.
 `;
   return { text };
 }

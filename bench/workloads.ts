@@ -176,8 +176,8 @@ async function report(): Promise<{ text: string }> {
 ${table}
 
 - Measured by \`deno task bench workloads\` in simulation: ${
-    DURATION_MS / 1000
-  } s of operations with seed 1, so the figures are the same on every machine. Messages of clients have no latency, as in Maelstrom.
+  DURATION_MS / 1000
+} s of operations with seed 1, so the figures are the same on every machine. Messages of clients have no latency, as in Maelstrom.
 - Latency: the constant latency of messages between nodes.
 - All messages: including those of clients (two per operation) and services.
 - Availability: the share of operations that succeeded. An operation fails if a message of its client is lost. For \`kafka\`, Maelstrom also counts crashes of its own clients as failures.

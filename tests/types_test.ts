@@ -262,9 +262,12 @@ Deno.test("types: rpcAll, rpcQuorum and rpcHedged have the same types as rpc", (
       await rpcQuorum<ReadOk>(whichever, ["n2"], { type: "x" }, 1, {
         isGood: ({ reply }) => reply.value > 1,
       });
-      await rpcHedged(whichever, ["n2"], { type: "x" }, {
-        isGood: ({ reply }) => reply.type === "x_ok",
-      });
+      await rpcHedged(
+        whichever,
+        ["n2"],
+        { type: "x" },
+        { isGood: ({ reply }) => reply.type === "x_ok" },
+      );
     }
 
     // @ts-expect-error there is no such type

@@ -64,7 +64,7 @@ jobs:
         with:
           go-version: ${{ env.GO_VERSION }}
           cache: false
-      - run: npx -y deno@2.9.6 task verify "$FORM" --portable
+      - run: npx -y deno@2.9.11 task verify "$FORM" --portable
       # Not a portable check, because Deno on Windows may find WSL's bash first.
       - run: TMPDIR=$RUNNER_TEMP scripts/try_binary.sh "$BINARY"
         env:

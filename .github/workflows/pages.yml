@@ -26,7 +26,7 @@ jobs:
         with:
           node-version: 26
       - name: Site
-        run: npx -y deno@2.9.6 task site
+        run: npx -y deno@2.9.11 task site
       - uses: actions/configure-pages@v6
       - uses: actions/upload-pages-artifact@v5
         with:

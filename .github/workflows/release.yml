@@ -29,8 +29,8 @@ jobs:
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./deno.json").version')"
       - name: Archives and checksums
         run: |
-          npx -y deno@2.9.6 task setup
-          npx -y deno@2.9.6 run -A scripts/release.ts
+          npx -y deno@2.9.11 task setup
+          npx -y deno@2.9.11 run -A scripts/release.ts
       - uses: actions/upload-artifact@v7
         with:
           name: release

@@ -18,15 +18,18 @@ function flush(): void {
 
 const decoder = new TextDecoder();
 const buffer = new Uint8Array(65_536);
-const text = new ReadableStream<string>({
-  async pull(controller) {
-    const count = await Deno.stdin.read(buffer);
-    if (count === null) return controller.close();
-    controller.enqueue(
-      decoder.decode(buffer.subarray(0, count), { stream: true }),
-    );
+const text = new ReadableStream<string>(
+  {
+    async pull(controller) {
+      const count = await Deno.stdin.read(buffer);
+      if (count === null) return controller.close();
+      controller.enqueue(
+        decoder.decode(buffer.subarray(0, count), { stream: true }),
+      );
+    },
   },
-}, { highWaterMark: 0 });
+  { highWaterMark: 0 },
+);
 
 const reader = text.pipeThrough(new TextLineStream()).getReader();
 for (;;) {

@@ -6,7 +6,7 @@
 // `process` is optional, because this file also runs in browsers.
 const isWindows: boolean =
   (globalThis as { process?: { platform: string } }).process?.platform ===
-    "win32";
+  "win32";
 
 /** A word that a POSIX shell takes literally. */
 const PLAIN_SH_WORD = /^[\w.,:/-]+$/;

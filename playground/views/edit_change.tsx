@@ -67,8 +67,7 @@ export function EditChange({ change, index, close }: {
           min={0}
           step="any"
           value={time}
-          onInput={(event) =>
-            time.value = event.currentTarget.value}
+          onInput={(event) => time.value = event.currentTarget.value}
         />
       </label>
       <label class="stacked">
@@ -76,8 +75,7 @@ export function EditChange({ change, index, close }: {
         <textarea
           rows={3}
           value={text}
-          onInput={(event) =>
-            text.value = event.currentTarget.value}
+          onInput={(event) => text.value = event.currentTarget.value}
         />
       </label>
       {problem.value && <p class="error" role="alert">{problem}</p>}

@@ -140,8 +140,9 @@ function NodeChoice({ files, chosen, choose }: {
         onChange={(event) => choose(event.currentTarget.value || undefined)}
       >
         <option value="">Gyre’s own code</option>
-        {files.map(({ id, name }) => <option key={id} value={id}>{name}
-        </option>)}
+        {files.map(({ id, name }) => (
+          <option key={id} value={id}>{name}</option>
+        ))}
       </select>
     </label>
   );

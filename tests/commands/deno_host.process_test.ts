@@ -5,8 +5,8 @@ import { test } from "../support/permissions.ts";
 
 test("with the permission, a node sees whether a variable is set", () => {
   const { hasVariable } = denoHost(import.meta, "0.0.0");
-  assertEquals([hasVariable?.("PATH"), hasVariable?.("GYRE_UNSET")], [
-    true,
-    false,
-  ]);
+  assertEquals(
+    [hasVariable?.("PATH"), hasVariable?.("GYRE_UNSET")],
+    [true, false],
+  );
 });

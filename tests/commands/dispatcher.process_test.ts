@@ -54,8 +54,11 @@ test("without permissions, a command says in one line how to run it", async () =
     "test",
     "--help",
   ], { cwd: root });
-  assertEquals([code, stderr], [
-    2,
-    "gyre: the command 'test' needs permissions: use deno run -A, or deno task gyre test\n",
-  ]);
+  assertEquals(
+    [code, stderr],
+    [
+      2,
+      "gyre: the command 'test' needs permissions: use deno run -A, or deno task gyre test\n",
+    ],
+  );
 });

@@ -87,12 +87,10 @@ test("test: the flags have Maelstrom's defaults", async () => {
     failFast: false,
     stopsIfMalformed: false,
   });
-  assertEquals([named, count, processes, name], [
-    { bin: DENO, args: [] },
-    1,
-    5,
-    "lin-kv",
-  ]);
+  assertEquals(
+    [named, count, processes, name],
+    [{ bin: DENO, args: [] }, 1, 5, "lin-kv"],
+  );
 });
 
 test("test: wrong flags are refused with a fix", async () => {
@@ -204,11 +202,10 @@ test("test: likely mistakes get a warning", async () => {
 
 test("test: only a limit in real time needs the whole machine", async () => {
   const needs = async (line: string) => (await prepared(line)).needs;
-  assertEquals([
-    await needs("3c"),
-    await needs("3d"),
-    await needs("3d --virtual-time"),
-  ], ["cpu-time", "machine", "core"]);
+  assertEquals(
+    [await needs("3c"), await needs("3d"), await needs("3d --virtual-time")],
+    ["cpu-time", "machine", "core"],
+  );
 });
 
 test("test: only changes that matter make a challenge unofficial, and those go to gyre sim", async () => {
@@ -411,14 +408,15 @@ test("sim: without a tracer, a native program runs in real time, and the user le
   };
   assertEquals(
     [facts("1 --rate 2"), facts("1", LACK), facts("1 --real-time")],
-    [[false, true, undefined, ["--rate has no effect"]], [
-      true,
-      false,
-      "get one",
-      ["running in real time, as there is no tracer. A seed repeats only the requests and faults."],
-    ], [true, false, undefined, [
-      "running in real time. A seed repeats only the requests and faults.",
-    ]]],
+    [
+      [false, true, undefined, ["--rate has no effect"]],
+      [true, false, "get one", [
+        "running in real time, as there is no tracer. A seed repeats only the requests and faults.",
+      ]],
+      [true, false, undefined, [
+        "running in real time. A seed repeats only the requests and faults.",
+      ]],
+    ],
   );
   match(
     programSearch("1 --real-time --faults all").warnings[0]!,
@@ -465,14 +463,10 @@ test("sim: Gyre's own nodes play 100 seeds to the end, but a challenge stops at 
     "--seed 4 --only-ops 1 --node-count 3 --topology line --bytes yes --faults all",
   );
   const { nodes, topology, bytes, faults } = settings.choices;
-  assertEquals([plan.firstSeed, plan.cut, nodes, topology, bytes, faults], [
-    4,
-    { faults: undefined, requests: [1] },
-    3,
-    "line",
-    true,
-    FAULT_KINDS,
-  ]);
+  assertEquals(
+    [plan.firstSeed, plan.cut, nodes, topology, bytes, faults],
+    [4, { faults: undefined, requests: [1] }, 3, "line", true, FAULT_KINDS],
+  );
 });
 
 test("sim: wrong flags for Gyre's own nodes are refused", async () => {
@@ -531,21 +525,17 @@ test("leaks: an experiment in real time gets the machine, more time, and a probe
     const { options, needs, logMs, errorGrade, test } = await prepare(
       "3c --real-time --seed 2",
     );
-    assertEquals([needs, logMs, errorGrade, test?.bin, calls], [
-      "machine",
-      20_000,
-      "unknown",
-      "/built/node",
-      ["build for real-time, probed"],
-    ]);
+    assertEquals(
+      [needs, logMs, errorGrade, test?.bin, calls],
+      ["machine", 20_000, "unknown", "/built/node", [
+        "build for real-time, probed",
+      ]],
+    );
     const { maxMs, hasFixedNodeCount, source, test: { seed, pace } } = options;
-    assertEquals([maxMs, hasFixedNodeCount, source, seed, pace], [
-      300_000,
-      false,
-      folder,
-      2,
-      undefined,
-    ]);
+    assertEquals(
+      [maxMs, hasFixedNodeCount, source, seed, pace],
+      [300_000, false, folder, 2, undefined],
+    );
     const limited =
       (await prepare("3c --max-seconds 2 --node-count 2 --table-limit 9"))
         .options;
@@ -611,11 +601,10 @@ test("sim: an error names a flag as the user has spelled it", async () => {
 test("sim: only a number alone counts a program's nodes", () => {
   const idsFor = (text: string) =>
     programSearch(`3b --nodes ${text}`).space.test.nodeIds;
-  assertEquals([idsFor("n2"), idsFor("2n"), idsFor("10").length], [
-    ["n2"],
-    ["2n"],
-    10,
-  ]);
+  assertEquals(
+    [idsFor("n2"), idsFor("2n"), idsFor("10").length],
+    [["n2"], ["2n"], 10],
+  );
 });
 
 test("sim: a challenge means the user's programs, unless there is --node", () => {

@@ -104,10 +104,10 @@ Deno.test("table: a row without source lines names the command that finds them, 
   assertEquals(advice(["test", "1"], "gyre"), [
     "To run it again, and look for the lines of your code: gyre test 1",
   ]);
-  assertEquals([advice(undefined, "gyre"), advice(["test", "1"], undefined)], [
-    [],
-    [],
-  ]);
+  assertEquals(
+    [advice(undefined, "gyre"), advice(["test", "1"], undefined)],
+    [[], []],
+  );
 });
 
 posixTest(
@@ -150,17 +150,18 @@ Deno.test("view: a terminal shows progress five times a second, in one cell for 
 posixTest(
   "watch: a change inside a program's folder is nearer than one beside it",
   () => {
-    const rows = [{ id: "1", program: "/r" }, { id: "2", program: "/r/a" }, {
-      id: "4",
-      program: undefined,
-    }];
+    const rows = [
+      { id: "1", program: "/r" },
+      { id: "2", program: "/r/a" },
+      { id: "4", program: undefined },
+    ];
     const searched = (file: string) =>
       orderRows(rows, { changed: [file], failed: [], passed: ["1", "2", "4"] })
         .searched.map(({ id }) => id);
-    assertEquals([searched("/r/a/b.go"), searched("/r/b.go")], [["2"], [
-      "1",
-      "2",
-    ]]);
+    assertEquals(
+      [searched("/r/a/b.go"), searched("/r/b.go")],
+      [["2"], ["1", "2"]],
+    );
   },
 );
 
@@ -173,11 +174,10 @@ Deno.test("test: a short run is suggested only for a failure after more than thr
     const run = testOn(["1"], operations);
     return canShrink(run.result, run.options);
   };
-  assertEquals([shrinks(4, 2), shrinks(3, 2), shrinks(4, 1)], [
-    true,
-    false,
-    false,
-  ]);
+  assertEquals(
+    [shrinks(4, 2), shrinks(3, 2), shrinks(4, 1)],
+    [true, false, false],
+  );
 });
 
 Deno.test("arguments: clients are a number up to 100,000, which n multiplies by the nodes", () => {
@@ -212,11 +212,10 @@ posixTest(
       requestOf(SIM, "1", wasm),
       LACK,
     );
-    assertEquals([isRealTime, plan.offersRealTime, plan.virtualTimeFix], [
-      false,
-      false,
-      "get one",
-    ]);
+    assertEquals(
+      [isRealTime, plan.offersRealTime, plan.virtualTimeFix],
+      [false, false, "get one"],
+    );
     assertEquals(
       await refusal(() =>
         readProgramSearch(requestOf(SIM, "1 --real-time", wasm))
@@ -243,16 +242,15 @@ posixTest(
       directory: folderWith(),
       invocation: { gyre: "gyre", program: undefined, startedMs: 0 },
     });
-    assertEquals([run.args, run.repeat, run.grading], [
-      ["sim", "1"],
-      "gyre sim 1",
-      {
+    assertEquals(
+      [run.args, run.repeat, run.grading],
+      [["sim", "1"], "gyre sim 1", {
         command: "gyre sim 1",
         seed: 1,
         challenge: { id: "1", changed: ["nodes"] },
         strict: false,
-      },
-    ]);
+      }],
+    );
     const { directory } = run.openStore();
     assertEquals(
       options.nodeIds.map((id) =>
@@ -319,12 +317,15 @@ posixTest(
       () => ({}),
       context,
     );
-    assertEquals([ending.grade, forLines, stored], ["interrupted", undefined, {
-      path,
-      directory: relative("", path),
-      files: undefined,
-      nextSteps: undefined,
-    }]);
+    assertEquals(
+      [ending.grade, forLines, stored],
+      ["interrupted", undefined, {
+        path,
+        directory: relative("", path),
+        files: undefined,
+        nextSteps: undefined,
+      }],
+    );
     assertEquals(existsSync(join(path, "results.json")), true);
   },
 );

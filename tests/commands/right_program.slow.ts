@@ -7,8 +7,7 @@ import { Project } from "../support/project.ts";
 import { words } from "./helpers.ts";
 
 /** Returns a node for Deno whose `reply` gets the fields that `code` sets. */
-const nodeWith = (code: string) =>
-  `#!/usr/bin/env -S deno run
+const nodeWith = (code: string) => `#!/usr/bin/env -S deno run
 import { createInterface } from "node:readline";
 import process from "node:process";
 const messages = [];

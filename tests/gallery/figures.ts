@@ -54,12 +54,12 @@ export function wrongFigures(run: StoredRun): string[] {
       /# requests?,/,
       (count) =>
         +count ===
-          (kind === "test" ||
-              /stopped serving|didn't serve/.test(diagnosis.headline)
-            ? requests
-            : history.filter(({ final, probe, follows }) =>
-              !final && !probe && follows === undefined
-            ).length),
+        (kind === "test" ||
+            /stopped serving|didn't serve/.test(diagnosis.headline)
+          ? requests
+          : history.filter(({ final, probe, follows }) =>
+            !final && !probe && follows === undefined
+          ).length),
     ],
     [
       /# messages "(\w+)", # %/,
@@ -72,8 +72,8 @@ export function wrongFigures(run: StoredRun): string[] {
       /(\S+) sent the same "(\w+)" to (\S+) at least # times/,
       (src, type, dest, count) =>
         +count <=
-          ofType(type).filter((one) => one.src === src && one.dest === dest)
-            .length,
+        ofType(type).filter((one) => one.src === src && one.dest === dest)
+          .length,
     ],
     [
       /(n\d+) is missing # of # acknowledged/,

@@ -106,9 +106,12 @@ test({
       [],
       "Add a faulty node for each of these workloads to tests/gallery/entries/",
     );
-    assertEquals([
-      ...KINDS_OF_ENTRIES.filter((kind) => !reached.has(kind)),
-      ...[...hasMatched.keys()].filter((pattern) => !hasMatched.get(pattern)),
-    ], []);
+    assertEquals(
+      [
+        ...KINDS_OF_ENTRIES.filter((kind) => !reached.has(kind)),
+        ...[...hasMatched.keys()].filter((pattern) => !hasMatched.get(pattern)),
+      ],
+      [],
+    );
   },
 });

@@ -168,8 +168,10 @@ export const ADDITIONS: Spellings = {
     })),
   "uuid": ({ random }) =>
     adding(() => ({
-      uuid: "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx".replace(/x/g, () =>
-        random.int(16).toString(16)),
+      uuid: "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx".replace(
+        /x/g,
+        () => random.int(16).toString(16),
+      ),
     })),
   "sender": () => adding(({ src }) => ({ sender: src })),
   "receiver": () => adding(({ dest }) => ({ receiver: dest })),

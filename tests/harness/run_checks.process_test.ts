@@ -52,16 +52,19 @@ async function newCheckout() {
 
 test("a run of all checks counts tests, goes on after a failure, and repeats it at the end", async () => {
   const { run } = await newCheckout();
-  const { code, stdout, last } = await run({ lint: printing("fine") }, {
-    wrong: printing(
-      " ERRORS \nthe reason\nFAILED | 5 passed | 2 failed (1s)",
-      1,
-    ),
-    right: PASSES,
-    crashed: printing("ok | 1 passed | 0 failed (2s)", 3),
-    empty: printing("ok | 0 passed | 0 failed | 9 filtered out (2s)"),
-    absent: { ...FAILS, needsVariable: "GYRE_NO_SUCH_VARIABLE" },
-  });
+  const { code, stdout, last } = await run(
+    { lint: printing("fine") },
+    {
+      wrong: printing(
+        " ERRORS \nthe reason\nFAILED | 5 passed | 2 failed (1s)",
+        1,
+      ),
+      right: PASSES,
+      crashed: printing("ok | 1 passed | 0 failed (2s)", 3),
+      empty: printing("ok | 0 passed | 0 failed | 9 filtered out (2s)"),
+      absent: { ...FAILS, needsVariable: "GYRE_NO_SUCH_VARIABLE" },
+    },
+  );
   assertEquals([code, last], [1, "27 passed, 4 failed"]);
   assertStringIncludes(
     stdout.split("== failures")[1]!,
@@ -73,17 +76,19 @@ test("a run of all checks counts tests, goes on after a failure, and repeats it 
 test("a check gets no permission that its command doesn't name", async () => {
   const { run, write } = await newCheckout();
   write("a_test.js", 'Deno.test("reads", () => void Deno.statSync("."));');
-  const { stdout } = await run({
-    unit: { does: "", full: "test --no-config a_test.js" },
-  }, {});
+  const { stdout } = await run(
+    { unit: { does: "", full: "test --no-config a_test.js" } },
+    {},
+  );
   assertStringIncludes(stdout, "Requires read access");
 });
 
 test("a run of all checks ends at the first failure among the basics", async () => {
   const { run } = await newCheckout();
-  const { code, ran } = await run({ lint: FAILS, types: PASSES }, {
-    later: PASSES,
-  });
+  const { code, ran } = await run(
+    { lint: FAILS, types: PASSES },
+    { later: PASSES },
+  );
   assertEquals([code, ran], [1, ["lint"]]);
 });
 
@@ -93,11 +98,15 @@ test("a full run keeps the long checks short, and a portable one skips the other
     ...running(`Deno.exit(Deno.env.get("GYRE_FORM") === "${form}" ? 0 : 1)`),
     isPortable: true,
   });
-  const { code, last } = await run({}, {
-    tests: expecting("full"),
-    fuzz: { ...expecting("short"), isLong: true },
-    linux: FAILS,
-  }, { isPortableOnly: true });
+  const { code, last } = await run(
+    {},
+    {
+      tests: expecting("full"),
+      fuzz: { ...expecting("short"), isLong: true },
+      linux: FAILS,
+    },
+    { isPortableOnly: true },
+  );
   assertEquals([code, last], [0, "2 passed, 0 failed"]);
 });
 

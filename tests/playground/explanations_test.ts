@@ -100,8 +100,11 @@ Deno.test("a silent node leads to the time at which others were out of reach, un
       needs: 1,
       setUp(node) {
         node.on("ask", () => ({}));
-        node.on("echo", async ({ body }) =>
-          await handle(node) ? { echo: body.echo } : undefined);
+        node.on(
+          "echo",
+          async ({ body }) =>
+            await handle(node) ? { echo: body.echo } : undefined,
+        );
       },
     }, "progress");
   const waits = await progress((node) =>
@@ -109,10 +112,10 @@ Deno.test("a silent node leads to the time at which others were out of reach, un
   );
   assert(waits.seenMs! > 100 && waits.nodes.length > 1, waits.text);
   const forgets = await progress(() => false);
-  assertEquals([forgets.seenMs, forgets.said], [
-    undefined,
-    'The handler of "echo" returned nothing',
-  ]);
+  assertEquals(
+    [forgets.seenMs, forgets.said],
+    [undefined, 'The handler of "echo" returned nothing'],
+  );
 });
 
 Deno.test("log lines carry the facts that place an error in the code", async () => {

@@ -86,11 +86,14 @@ Deno.test("a handler is blamed for a timeout only if it has returned nothing, an
     undefined,
   );
   const failed = [{ code: 0, invokedAt: 5 } as HistoryEntry];
-  assertEquals([
-    timeoutsMatter(10, [], 20),
-    timeoutsMatter(9, [], 20),
-    timeoutsMatter(1, failed, 20),
-  ], [true, false, true]);
+  assertEquals(
+    [
+      timeoutsMatter(10, [], 20),
+      timeoutsMatter(9, [], 20),
+      timeoutsMatter(1, failed, 20),
+    ],
+    [true, false, true],
+  );
 });
 
 Deno.test("a message without a handler is named, unless handlers may be added for computed types", () => {

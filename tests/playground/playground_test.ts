@@ -592,10 +592,7 @@ Deno.test("without a disk, a restarted replica is “joining” in the picture a
     const log = logs!.find((one) => one.node === "n0");
     seen.add([node!.state, node!.role, log?.role].join(" "));
   }
-  assertEquals([...seen], [
-    "joining  joining",
-    "up follower follower",
-  ]);
+  assertEquals([...seen], ["joining  joining", "up follower follower"]);
 });
 
 Deno.test("logs: show the latest entries and the commit index, also of an isolated leader", async () => {
@@ -941,9 +938,10 @@ Deno.test("groups: nodes that reach each other only through others are one group
     ...["n0", "n1", "n3"].flatMap((id) => both("n2", id)),
     ...both("n0", "n3"),
   ];
-  assertEquals(findConnectedGroups({ nodes, cuts }), [["n0", "n1", "n3"], [
-    "n2",
-  ]]);
+  assertEquals(findConnectedGroups({ nodes, cuts }), [
+    ["n0", "n1", "n3"],
+    ["n2"],
+  ]);
   assertEquals(
     findConnectedGroups({ nodes, cuts: both("n0", "n1") }).length,
     1,
@@ -1161,11 +1159,10 @@ Deno.test("the remark on nodes that answer each other's errors has a fix", () =>
   const trace = Array.from({ length: 500 }, (_, m) => {
     const [src, dest] = m % 2 === 0 ? ["n0", "n1"] : ["n1", "n0"];
     const body = { type: "error", code: 10 };
-    return [{ t: m, e: "send", m, src, dest, body }, {
-      t: m + 1,
-      e: "recv",
-      m,
-    }];
+    return [
+      { t: m, e: "send", m, src, dest, body },
+      { t: m + 1, e: "recv", m },
+    ];
   }).flat().map((event) => JSON.stringify(event));
   const history = [{ f: "add", status: "ok", invokedAt: 0 } as HistoryEntry];
   const remark = remarkOn(history, { messages: 500 }, trace);

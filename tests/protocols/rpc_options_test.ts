@@ -75,10 +75,10 @@ const RPC_EFFECTS: Record<keyof RpcOptions, (call: Call) => Promise<void>> = {
     assertEquals(test.sent()[0]?.body.deadline_ms, 40);
 
     const overdue = start(call, { deadline: 0 });
-    assertEquals([await overdue.outcome, overdue.test.sent()], [
-      ["failed", 0],
-      [],
-    ]);
+    assertEquals(
+      [await overdue.outcome, overdue.test.sent()],
+      [["failed", 0], []],
+    );
   },
   async signal(call) {
     const controller = new AbortController();
@@ -88,10 +88,10 @@ const RPC_EFFECTS: Record<keyof RpcOptions, (call: Call) => Promise<void>> = {
     assertEquals([await outcome, test.node.pendingCount], [["failed", 10], 0]);
 
     const aborted = start(call, { signal: controller.signal });
-    assertEquals([await aborted.outcome, aborted.test.sent()], [
-      ["failed", 0],
-      [],
-    ]);
+    assertEquals(
+      [await aborted.outcome, aborted.test.sent()],
+      [["failed", 0], []],
+    );
   },
   async mayForward(call) {
     for (const mayForward of [true, false]) {

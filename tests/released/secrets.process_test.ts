@@ -37,10 +37,10 @@ test("gyre serve shows released runs without the values of --env", () => {
     const path = `${run}/results.json`;
     const stored = JSON.parse(readFileSync(join(STORE, path), "utf8"));
     const shown = JSON.parse(served(STORE, path).body);
-    assertEquals([shown.verdict, shown.figures], [
-      stored.verdict,
-      stored.figures,
-    ]);
+    assertEquals(
+      [shown.verdict, shown.figures],
+      [stored.verdict, stored.figures],
+    );
   }
 });
 

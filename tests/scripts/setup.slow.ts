@@ -180,10 +180,10 @@ test("only the first deno task start waits for a silent registry, and deno task 
   assertStringIncludes(first.stderr, "using stand-ins");
   requests = 0;
   const second = await task("start");
-  assertEquals([second.stdout, requests], [
-    "TextLineStream assertEquals false\n",
-    0,
-  ]);
+  assertEquals(
+    [second.stdout, requests],
+    ["TextLineStream assertEquals false\n", 0],
+  );
   await task("setup");
   assertEquals(await copy.installed(jsr.url), "real");
 });

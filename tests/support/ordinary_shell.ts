@@ -5,7 +5,7 @@ import { quotedForSh } from "../../lib/util/shell.ts";
 import { root } from "./root.ts";
 
 /** The README's way to get Deno. */
-export const NPX_DENO = ["npx", "-y", "deno@2.9.6"] as const;
+export const NPX_DENO = ["npx", "-y", "deno@2.9.11"] as const;
 
 /** The variables that a command inherits. The last two lines are for registries and certificates. */
 const INHERITED = [

@@ -11,10 +11,10 @@ import { MistakeLogger, setMistakeLogger } from "../../lib/util/mistakes.ts";
 
 Deno.test("call forms: an object needs all of its kind's methods", () => {
   const kind = withMethods("a store", "get", "set");
-  assertEquals([kind.accepts(new Map()), kind.accepts({ get() {} })], [
-    true,
-    false,
-  ]);
+  assertEquals(
+    [kind.accepts(new Map()), kind.accepts({ get() {} })],
+    [true, false],
+  );
 });
 
 Deno.test("call forms: neither a signal nor a primitive value counts as options", () => {
@@ -26,11 +26,11 @@ Deno.test("call forms: each parameter gets one warning, with the start of its va
   const node = {};
   const warnings: string[] = [];
   setMistakeLogger(node, new MistakeLogger((text) => warnings.push(text)));
-  const form = new CallForm("f", ["a", NUMBER, "expected"], [
-    "b",
-    NUMBER,
-    "optional",
-  ]);
+  const form = new CallForm(
+    "f",
+    ["a", NUMBER, "expected"],
+    ["b", NUMBER, "optional"],
+  );
   for (const args of [["x".repeat(41)], [null], [1, null]]) {
     form.check(args, node);
   }

@@ -28,9 +28,8 @@ Deno.test("txn-rw-register treats objects with a different key order as the same
   const test = new TestNode(txnRwRegister);
   const txn = [["w", ONE, 1], ["r", SAME, null]];
   await test.deliver({ src: "c1", body: { type: "txn", msg_id: 1, txn } });
-  assertEquals(test.messages.at(-1)!.body["txn"], [["w", ONE, 1], [
-    "r",
-    SAME,
-    1,
-  ]]);
+  assertEquals(test.messages.at(-1)!.body["txn"], [
+    ["w", ONE, 1],
+    ["r", SAME, 1],
+  ]);
 });

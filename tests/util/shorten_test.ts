@@ -9,14 +9,14 @@ import {
 
 Deno.test("shorten: a text that fits stays, and a cut is marked", () => {
   assertEquals([shorten("abc", 3), shorten("abcd", 3)], ["abc", "abc…"]);
-  assertEquals([shortenStart("abc", 3), shortenStart("abcd", 3)], [
-    "abc",
-    "…bcd",
-  ]);
-  assertEquals([shortenMiddle("abcd", 2), shortenMiddle("abcde", 2)], [
-    "abcd",
-    "ab…de",
-  ]);
+  assertEquals(
+    [shortenStart("abc", 3), shortenStart("abcd", 3)],
+    ["abc", "…bcd"],
+  );
+  assertEquals(
+    [shortenMiddle("abcd", 2), shortenMiddle("abcde", 2)],
+    ["abcd", "ab…de"],
+  );
 });
 
 Deno.test("shorten: wherever it cuts, a secret is whole or hidden", () => {

@@ -24,7 +24,7 @@ const NEXT_STEPS: Readonly<
   deno: {
     steps: ["deno task test", "deno task sim"],
     notes:
-      "Without Deno, use npx -y deno@2.9.6 in its place.\nThe node is in node.ts.",
+      "Without Deno, use npx -y deno@2.9.11 in its place.\nThe node is in node.ts.",
   },
   node: {
     steps: ["npm install", "npm test", "npm run sim"],

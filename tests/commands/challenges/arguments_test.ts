@@ -67,11 +67,10 @@ Deno.test("arguments: only the words before the options select several challenge
     ["1 3b all", "1", "1", "3a", ""],
   );
   const { challenge, args, parsed } = requestFor("2", ...parse("1 2 --json x"));
-  assertEquals([challenge, args, parsed.positionals], ["2", [
-    "2",
-    "--json",
-    "x",
-  ], ["x"]]);
+  assertEquals(
+    [challenge, args, parsed.positionals],
+    ["2", ["2", "--json", "x"], ["x"]],
+  );
 });
 
 Deno.test("arguments: a late or mistyped challenge is noticed", () => {
@@ -118,11 +117,10 @@ Deno.test("arguments: another program gets the user's own arguments and variable
   const start = { args: ["s"], env: { A: "stated", B: "2" } };
   const changed = withProgram(request("1 --bin . --env A=own"), "x", start);
   assertEquals(changed.args.join(" "), "1 --bin x --env A=own --env B=2 -- s");
-  assertEquals([
-    changed.parsed.values.env,
-    changed.parsed.values.bin,
-    changed.parsed.rest,
-  ], [[["B", "2"], ["A", "own"]], "x", ["s"]]);
+  assertEquals(
+    [changed.parsed.values.env, changed.parsed.values.bin, changed.parsed.rest],
+    [[["B", "2"], ["A", "own"]], "x", ["s"]],
+  );
   const argsFor = (line: string) =>
     withProgram(request(line), "x", { args: ["s"] }).args.join(" ");
   assertEquals(
@@ -141,12 +139,10 @@ Deno.test("arguments: added and removed flags never touch those of the program",
     "--rate",
     "7",
   ]);
-  assertEquals([
-    args.join(" "),
-    parsed.given,
-    parsed.values.rate,
-    parsed.values.json,
-  ], ["1 --json --rate 7 -- x", ["json", "rate"], 7, true]);
+  assertEquals(
+    [args.join(" "), parsed.given, parsed.values.rate, parsed.values.json],
+    ["1 --json --rate 7 -- x", ["json", "rate"], 7, true],
+  );
   assertEquals(withoutSwitch(words("--save a -- --save"), "--save"), [
     "a",
     "--",

@@ -181,10 +181,10 @@ test("one challenge gets its program too, unless the folder is a program itself"
     assertEquals(own.calls, ["3c --bin DIR"]);
     match(own.stderr, /default program of DIR.* use --bin '?DIR\/3c/);
     for (
-      const [id, error] of [["4", /is unclear/], [
-        "5a",
-        /no program in/,
-      ]] as const
+      const [id, error] of [
+        ["4", /is unclear/],
+        ["5a", /no program in/],
+      ] as const
     ) {
       const { code, calls, stderr } = await runs(`${id} --bin DIR`, {}, folder);
       assertEquals([code, calls], [254, []]);

@@ -188,10 +188,10 @@ posixTest(
     const self = { typed: ["gyre"], version: "", file: "", args: [] };
     const code = await main([], self).finally(() => recordFolders(undefined));
     const kinds = eventsIn(round.journal).map(({ kind }) => kind);
-    assertEquals([code, ...new Set(kinds.filter((kind) => kind !== "said"))], [
-      0,
-      ...["program", "began", "stored", "result"],
-    ]);
+    assertEquals(
+      [code, ...new Set(kinds.filter((kind) => kind !== "said"))],
+      [0, ...["program", "began", "stored", "result"]],
+    );
     console.log("x".repeat(59), "y");
     assertEquals(printed.lines.at(-1), "  y");
   },
@@ -204,9 +204,11 @@ posixTest(
     assertEquals(measureScreen(), { columns: 80, rows: 24 });
     const pipe = { isTTY: false };
     for (
-      const change of [{ stdout: pipe }, { stderr: pipe }, {
-        env: { TERM: "dumb" },
-      }]
+      const change of [
+        { stdout: pipe },
+        { stderr: pipe },
+        { env: { TERM: "dumb" } },
+      ]
     ) {
       using _ = replaced<object>(process, change);
       assertEquals(measureScreen(), undefined);
@@ -256,11 +258,14 @@ posixTest(
     const round = newRound({ said: ["gyre test: old"] });
     const { warn, gyre } = createWorkshop(commandWith({ round }));
     for (const text of ["old", "new", "new"]) warn(text);
-    assertEquals([gyre, printed.lines, eventsIn(round.journal)], [
-      "gyre",
-      ["! gyre test: new"],
-      [{ kind: "said", text: "gyre test: new" }],
-    ]);
+    assertEquals(
+      [gyre, printed.lines, eventsIn(round.journal)],
+      [
+        "gyre",
+        ["! gyre test: new"],
+        [{ kind: "said", text: "gyre test: new" }],
+      ],
+    );
   },
 );
 

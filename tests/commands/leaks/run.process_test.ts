@@ -71,10 +71,10 @@ posixTest(
         context,
       );
       const kinds = ending.reservations.map(({ kind }) => kind);
-      assertEquals([[ending.grade, ...kinds].join(" "), retry], [
-        expected,
-        undefined,
-      ]);
+      assertEquals(
+        [[ending.grade, ...kinds].join(" "), retry],
+        [expected, undefined],
+      );
     }
   },
 );
@@ -85,15 +85,12 @@ posixTest(
     const find = finding(NO_LEAK);
     const single = await experiment("--date 2026-01-02", find);
     const row = await experiment("--real-time", find, { isRow: true });
-    assertEquals([single.stored?.directory, row.stored?.directory], [
-      join(single.folder, "store/latest"),
-      row.stored?.path,
-    ]);
+    assertEquals(
+      [single.stored?.directory, row.stored?.directory],
+      [join(single.folder, "store/latest"), row.stored?.path],
+    );
     assertEquals(existsSync(join(row.stored!.path, "results.json")), true);
-    assertEquals([single.repeat, row.repeat], [
-      "add --seed 2",
-      "add --seed 2",
-    ]);
+    assertEquals([single.repeat, row.repeat], ["add --seed 2", "add --seed 2"]);
   },
 );
 
@@ -121,11 +118,10 @@ posixTest(
     assertEquals(facts, ["Starting the nodes", 0.25, 1, 9, undefined, true, [
       8000,
     ]]);
-    assertEquals([ending.grade, retry, timers.delays()], [
-      "unknown",
-      options,
-      [],
-    ]);
+    assertEquals(
+      [ending.grade, retry, timers.delays()],
+      ["unknown", options, []],
+    );
   },
 );
 

@@ -59,21 +59,24 @@ posixTest(
   async () => {
     const folder = folderWith();
     const { code, stdout } = await create(folder, "a b", "--runtime", "node");
-    assertEquals([code, ...stdout.split("\n")], [
-      0,
-      `Created ${folder}/a b. Next:`,
-      "",
-      "  cd 'a b'",
-      "  npm install",
-      "  npm test",
-      "  npm run sim",
-      "",
-      "The node is in node.mjs. README.md explains the other files.",
-      "",
-      "The project has its own copy of Gyre in gyre/.",
-      "Commit that folder, and the project works wherever it is cloned.",
-      "",
-    ]);
+    assertEquals(
+      [code, ...stdout.split("\n")],
+      [
+        0,
+        `Created ${folder}/a b. Next:`,
+        "",
+        "  cd 'a b'",
+        "  npm install",
+        "  npm test",
+        "  npm run sim",
+        "",
+        "The node is in node.mjs. README.md explains the other files.",
+        "",
+        "The project has its own copy of Gyre in gyre/.",
+        "Commit that folder, and the project works wherever it is cloned.",
+        "",
+      ],
+    );
     const files = Object.entries(toTexts(readFiles(folder, ["a b"])))
       .filter(([path]) => !/gyre\/.*templates/.test(path));
     assertEquals(Object.fromEntries(files), {

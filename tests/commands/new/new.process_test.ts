@@ -21,21 +21,24 @@ test("new: a project links to the clone, and the text says what to do next", () 
       /(cd|pushd) .*my-node.*/,
       "cd DIR",
     ).replace(CLONE, "CLONE");
-    assertEquals([code, ...text.split("\n")], [
-      0,
-      "Created DIR. Next:",
-      "",
-      "  cd DIR",
-      "  deno task test",
-      "  deno task sim",
-      "",
-      "Without Deno, use npx -y deno@2.9.6 in its place.",
-      "The node is in node.ts. README.md explains the other files.",
-      "",
-      "The project links to the clone CLONE, and doesn't work without it.",
-      "For a project that works wherever it is cloned, create one with --copy.",
-      "",
-    ]);
+    assertEquals(
+      [code, ...text.split("\n")],
+      [
+        0,
+        "Created DIR. Next:",
+        "",
+        "  cd DIR",
+        "  deno task test",
+        "  deno task sim",
+        "",
+        "Without Deno, use npx -y deno@2.9.11 in its place.",
+        "The node is in node.ts. README.md explains the other files.",
+        "",
+        "The project links to the clone CLONE, and doesn't work without it.",
+        "For a project that works wherever it is cloned, create one with --copy.",
+        "",
+      ],
+    );
     assertEquals(readdirSync(dir).sort(), [
       ".gitignore",
       "README.md",
@@ -56,9 +59,13 @@ test("new: it needs one directory, which is empty and outside the clone", () =>
   inFolder({ "file": "" }, async (folder) => {
     const errors = [];
     for (
-      const args of [[], ["a", "--", "b"], [folder], [join(folder, "file")], [
-        join(CLONE, "a"),
-      ]]
+      const args of [
+        [],
+        ["a", "--", "b"],
+        [folder],
+        [join(folder, "file")],
+        [join(CLONE, "a")],
+      ]
     ) {
       const { code, stderr } = await runMain(main, ...args);
       errors.push(

@@ -145,10 +145,10 @@ test("new: a checkout announces each step of building a copy on stderr, before t
   Deno.utimeSync(`${project.dir}/gyre/scripts`, 0, 0);
   const third = await create("third", "--runtime=node");
   const [firstLine, step, error] = third.stderr.split("\n");
-  assertEquals([firstLine, step], [
-    heading,
-    "[1/1] Compiling the library and the commands …",
-  ]);
+  assertEquals(
+    [firstLine, step],
+    [heading, "[1/1] Compiling the library and the commands …"],
+  );
   assertStringIncludes(String(error), "can't build dist/package.json.gz");
   assertEquals(third.code, 1);
 });

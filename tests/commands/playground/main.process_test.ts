@@ -48,10 +48,12 @@ posixTest(
       await showPage(...args),
       await playground(args, undefined, fail),
     ];
-    assertEquals([codes, readFileSync(file, "utf8"), printed.lines], [
-      [0, 1],
-      "the file playground.html",
-      [`playground: ${file}`, "! gyre playground: no bundler"],
-    ]);
+    assertEquals(
+      [codes, readFileSync(file, "utf8"), printed.lines],
+      [[0, 1], "the file playground.html", [
+        `playground: ${file}`,
+        "! gyre playground: no bundler",
+      ]],
+    );
   },
 );

@@ -98,10 +98,10 @@ test("build: each purpose has its target, and is built once for all challenges",
     "observed",
     "plain, probed",
   ]);
-  assertEquals([readFileSync(path, "utf8"), notes[0]], [
-    "plain",
-    "Built src with cc.",
-  ]);
+  assertEquals(
+    [readFileSync(path, "utf8"), notes[0]],
+    ["plain", "Built src with cc."],
+  );
 });
 
 test("build: errors of the compiler and of the disk become advice, and others stay as they are", async () => {
@@ -166,10 +166,10 @@ test("program: an empty name is refused, and a shell command gets advice", async
     await advice("deno"),
     " a script, name it instead of deno: --bin ./SCRIPT",
   );
-  assertEquals([
-    await advice("deno run node.ts"),
-    await advice("missing node.ts"),
-  ], [undefined, undefined]);
+  assertEquals(
+    [await advice("deno run node.ts"), await advice("missing node.ts")],
+    [undefined, undefined],
+  );
 });
 
 test("program: a script gets its interpreter, and the warning says what Maelstrom lacks", () =>
@@ -209,11 +209,10 @@ test("rows: a program that can't start ends its own row, unless all rows share i
     program,
     id,
   ) => ({ id: `${id}`, program }));
-  rows.push({ id: "guess", program: "missing", isGuess: true }, {
-    id: "ended",
-    program: "usage",
-    result: NOT_RUN,
-  });
+  rows.push(
+    { id: "guess", program: "missing", isGuess: true },
+    { id: "ended", program: "usage", result: NOT_RUN },
+  );
   await prepare("unbuilt", ...rows);
   assertEquals(
     rows.map((
@@ -283,23 +282,29 @@ test("substitute: a crash gets no verdict only if the runner can't even load the
     crashed,
     taskWith("console.error('a\\nb\\n'); Deno.exit(1)"),
   );
-  assertEquals([ending.grade, lines], ["unknown", [
-    "no verdict: Gyre used deno in place of bun, and deno can't load the program:",
-    "  a",
-    "  b",
-    "Install",
-    "bun",
-  ]]);
+  assertEquals(
+    [ending.grade, lines],
+    ["unknown", [
+      "no verdict: Gyre used deno in place of bun, and deno can't load the program:",
+      "  a",
+      "  b",
+      "Install",
+      "bun",
+    ]],
+  );
   assertEquals(
     await withdrawIfUnloadable(crashed, taskWith("console.error('a')")),
     crashed,
   );
-  assertEquals([
-    mayBeUnloadable(crashed, taskWith("")),
-    mayBeUnloadable(crashed, taskWith("", { staleBuild: {} })),
-    mayBeUnloadable(crashed, taskWith("", { substitute: undefined })),
-    mayBeUnloadable(resultWith("failed"), taskWith("")),
-  ], [true, false, false, false]);
+  assertEquals(
+    [
+      mayBeUnloadable(crashed, taskWith("")),
+      mayBeUnloadable(crashed, taskWith("", { staleBuild: {} })),
+      mayBeUnloadable(crashed, taskWith("", { substitute: undefined })),
+      mayBeUnloadable(resultWith("failed"), taskWith("")),
+    ],
+    [true, false, false, false],
+  );
 });
 
 posixTest(
@@ -317,11 +322,10 @@ posixTest(
     );
     const [variables, cwd = "", temporary, ...rest] = result.lines.slice(1)
       .map((line) => String(line).trim());
-    assertEquals([variables, temporary, rest], [
-      "1 1 own",
-      cwd,
-      [..."45678", "Install bun"],
-    ]);
+    assertEquals(
+      [variables, temporary, rest],
+      ["1 1 own", cwd, [..."45678", "Install bun"]],
+    );
     assertEquals(existsSync(cwd), false);
     assertEquals(runOf(result)?.json, { verdict: "unknown", passed: false });
   },

@@ -351,10 +351,10 @@ posixTest(
       requestOf(SIM, "3b", go),
       fakeWorkshop(wasm).workshop,
     );
-    assertEquals([await forRaces!(quietContext()), adviseOnRaces], [
-      undefined,
-      undefined,
-    ]);
+    assertEquals(
+      [await forRaces!(quietContext()), adviseOnRaces],
+      [undefined, undefined],
+    );
   },
 );
 

@@ -307,10 +307,10 @@ posixTest(
     const text = JSON.stringify({ challenges });
     const folder = folderWith({ "gyre.json": text, "a\\b": "" });
     const { entries } = readSaved(join(folder, "gyre.json"));
-    assertEquals([...entries.values()], [
-      { bin: join(folder, "a\\b") },
-      { bin: join(folder, "a/c") },
-    ]);
+    assertEquals(
+      [...entries.values()],
+      [{ bin: join(folder, "a\\b") }, { bin: join(folder, "a/c") }],
+    );
   },
 );
 

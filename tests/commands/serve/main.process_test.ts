@@ -46,10 +46,13 @@ posixTest("serve: without runs, it says how to get one", async () => {
   const folder = folderWith();
   using _ = inDirectory(folder);
   using printed = captureConsole();
-  assertEquals([await serve(["-p", "0"]), ...printed.lines], [
-    1,
-    `! gyre serve: there are no runs in ${folder}/store. Run gyre test in this directory first: its report will be store/latest/index.html`,
-  ]);
+  assertEquals(
+    [await serve(["-p", "0"]), ...printed.lines],
+    [
+      1,
+      `! gyre serve: there are no runs in ${folder}/store. Run gyre test in this directory first: its report will be store/latest/index.html`,
+    ],
+  );
 });
 
 Deno.test("servers: a port is a number up to 65535", async () => {

@@ -32,11 +32,14 @@ async function stepsOf(
   onOpening: (interrupt: () => void) => boolean,
   changes: Partial<ShownRun> = {},
 ) {
-  const { result, options } = testOn(["1"], [{
-    f: "echo",
-    value: 1,
-    result: 2,
-  }]);
+  const { result, options } = testOn(
+    ["1"],
+    [{
+      f: "echo",
+      value: 1,
+      result: 2,
+    }],
+  );
   const store = createStore("echo", temporaryFolder());
   const file = join(store.directory, "results.json");
   const steps: string[] = [];

@@ -30,8 +30,11 @@ test("a local server announces its address, and serves until it closes", async (
 
 test("playground: a port is refused if nothing is served", async () => {
   const { code, stderr } = await runMain(playground, "--build", "--port", "1");
-  assertEquals([code, stderr], [
-    2,
-    "gyre playground: --port is of no use with --build: nothing is served (try --help)\n",
-  ]);
+  assertEquals(
+    [code, stderr],
+    [
+      2,
+      "gyre playground: --port is of no use with --build: nothing is served (try --help)\n",
+    ],
+  );
 });

@@ -197,10 +197,13 @@ posixTest(
       );
     for (const [flags, target] of [["", "plain"], ["--wait", "debug"]]) {
       const { bin, ...rest } = await prepare(folder, ...words(flags!));
-      assertEquals([Deno.readTextFileSync(bin), rest], [target, {
-        args: ["a"],
-        env: { A: "1" },
-      }]);
+      assertEquals(
+        [Deno.readTextFileSync(bin), rest],
+        [target, {
+          args: ["a"],
+          env: { A: "1" },
+        }],
+      );
     }
     assertEquals(
       await refusal(() => prepare(join(folder, "a.wasm"))),

@@ -37,10 +37,13 @@ test("sim: each flag for one run reaches its setting", async () => {
     "--seed 1 --node a.ts -w echo --nodes 3 --needs 2 --ops 4 --faults none --bytes no --twice --sometimes --log-level debug --from 1 --to 1 --only-nodes n1,n2 --only-faults 0",
     ...["--trace", trace, "--diagram", diagram],
   );
-  assertEquals([plan.cut, plan.challenge], [{
-    faults: [0],
-    requests: undefined,
-  }, undefined]);
+  assertEquals(
+    [plan.cut, plan.challenge],
+    [{
+      faults: [0],
+      requests: undefined,
+    }, undefined],
+  );
   assertEquals<unknown>(settings, {
     choices: {
       workload: "echo",

@@ -96,10 +96,10 @@ posixTest(
       const error = await assertRejects(() =>
         search(flags, () => Promise.reject(thrown))
       ) as Error;
-      assertEquals<unknown>([error.constructor, error.message], [
-        type,
-        message,
-      ]);
+      assertEquals<unknown>(
+        [error.constructor, error.message],
+        [type, message],
+      );
     }
   },
 );

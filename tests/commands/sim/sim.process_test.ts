@@ -373,10 +373,10 @@ test("sim: an invalid option prints one line that names it and exits with 2", as
   ];
   await Promise.all(cases.map(async ([args, text]) => {
     const { code, stdout, stderr } = await sim(...args);
-    assertEquals([code, stdout.replace(/^This search tests .*\n/, "")], [
-      2,
-      "",
-    ]);
+    assertEquals(
+      [code, stdout.replace(/^This search tests .*\n/, "")],
+      [2, ""],
+    );
     assertStringIncludes(stderr, text);
     assertEquals(stderr.trimEnd().split("\n").length, 1, stderr);
     assert(stderr.endsWith(" (try --help)\n"), stderr);
@@ -401,10 +401,10 @@ test("sim: --replay repeats a failing run from its link, with the same hash", as
   const again = await sim("--replay", whole!);
   assertEquals([again.code, again.stderr], [1, ""]);
   const inProject = await sim("--node", "./node.ts", "--replay", whole!);
-  assertEquals([inProject.code, last(inProject.stdout)], [
-    1,
-    last(first.stdout),
-  ]);
+  assertEquals(
+    [inProject.code, last(inProject.stdout)],
+    [1, last(first.stdout)],
+  );
   assertStringIncludes(
     inProject.stderr,
     "--node is ignored: --replay runs the link's nodes",

@@ -164,8 +164,7 @@ test("sim: the watchdog ends a real loop, in real time", async () => {
 });
 
 test("sim: an endless loop is ended after --stall-seconds, and the output names its request", async () => {
-  const loops = (before: string) =>
-    `export default (node: any) =>
+  const loops = (before: string) => `export default (node: any) =>
       node.on("echo", async ({ body: { echo } }: any) => {
         if (!echo.endsWith(" 3")) return { echo };
         ${before};
@@ -238,10 +237,11 @@ test("sim: --node takes -w, and a challenge with Maelstrom's checks and faults",
   const echo = await sim("--node", own("echo"), "-w", "echo", "--seed", "1");
   assertStringIncludes(echo.stdout, "Seed 1: workload echo, ");
   for (
-    const [id, name] of [["3c", "broadcast"], ["5b", "kafka"], [
-      "6c",
-      "txnRwRegister",
-    ]]
+    const [id, name] of [
+      ["3c", "broadcast"],
+      ["5b", "kafka"],
+      ["6c", "txnRwRegister"],
+    ]
   ) {
     const { code, stdout } = await sim(
       "--node",

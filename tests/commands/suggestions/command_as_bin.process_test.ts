@@ -58,10 +58,10 @@ testInOwnProcess(
       };
       for (const [bin, expected] of Object.entries(forms)) {
         const words = readProgramWords(bin);
-        assertEquals([bin, words && [words.bin, ...words.args]], [
-          bin,
-          expected,
-        ]);
+        assertEquals(
+          [bin, words && [words.bin, ...words.args]],
+          [bin, expected],
+        );
       }
       using _ = workingIn("app");
       assertEquals(readProgramWords("go run -race -- -x"), {

@@ -136,10 +136,10 @@ Deno.test("nextSteps: a missed limit gets neither a search nor a replay", async 
     sendsOnce(),
   );
   match(show, /^--type tell /);
-  assertEquals([nextSteps.replay, canShrink(result, options)], [
-    undefined,
-    false,
-  ]);
+  assertEquals(
+    [nextSteps.replay, canShrink(result, options)],
+    [undefined, false],
+  );
 });
 
 Deno.test("nextSteps: a missing value without a known cause leads to the node that accepted it", async () => {

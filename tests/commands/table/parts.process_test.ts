@@ -291,10 +291,13 @@ posixTest(
       recorded.push([...new Set(results.map(({ name }) => name))].join());
     };
     const { code, steps } = await table("1 2 4 --bin x", { round }, note);
-    assertEquals([code, steps], [
-      0,
-      "build 2, search 2, run 2, build 1, build 4, search 1, search 4, run 1, run 4",
-    ]);
+    assertEquals(
+      [code, steps],
+      [
+        0,
+        "build 2, search 2, run 2, build 1, build 4, search 1, search 4, run 1, run 4",
+      ],
+    );
     assertEquals(recorded.at(-1), ",1,2");
     assertEquals(
       (await table("1 2 --bin x --json", { round })).steps,
@@ -476,10 +479,10 @@ posixTest(
 );
 
 test("advice: programs and challenges that gyre.json lacks are named, with a command that fits one", () => {
-  const rows: Row[] = [{ id: "1", program: "./used" }, {
-    id: "2",
-    program: undefined,
-  }];
+  const rows: Row[] = [
+    { id: "1", program: "./used" },
+    { id: "2", program: undefined },
+  ];
   const save = createSaveCommand({
     args: ["all"],
     parsed: parseWithoutHelp(TEST, ["all"]),

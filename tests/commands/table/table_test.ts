@@ -220,10 +220,10 @@ Deno.test("table: a repeated crash points to its first row", () => {
     summaryOfRow(
       row("2", "failed", [], { result: crash(isCrash), sameErrorAs }),
     );
-  assertEquals([summary(true), summary(false)], [
-    "failed: a node crashed with the same error as in 1",
-    "failed",
-  ]);
+  assertEquals(
+    [summary(true), summary(false)],
+    ["failed: a node crashed with the same error as in 1", "failed"],
+  );
 });
 
 Deno.test("table: JSON has the verdict of a row that never ran, and the reservation of a repeat", () => {
@@ -426,11 +426,11 @@ Deno.test("watch: a verdict gets the rows that the table leaves, but at least tw
     );
   const terminal = { isTTY: true, columns: 10, rows: 40 };
   for (
-    const screen of [[{ isTTY: false }], [terminal, false], [
-      terminal,
-      true,
-      "dumb",
-    ]] as const
+    const screen of [
+      [{ isTTY: false }],
+      [terminal, false],
+      [terminal, true, "dumb"],
+    ] as const
   ) {
     using _ = onScreen(...screen as unknown as [object]);
     assertEquals(measureScreen(), undefined);
@@ -491,10 +491,10 @@ Deno.test("table: an unconfirmed failure ranks among the reservations of a pass"
   const passed = row("1", "valid", [], {
     unconfirmed: resultWith("invalid", {}),
   });
-  const reservations = [{ kind: "service-leak" }, {
-    kind: "risk",
-    hints: 1,
-  }] as const;
+  const reservations = [
+    { kind: "service-leak" },
+    { kind: "risk", hints: 1 },
+  ] as const;
   const ending = { ...passed.result.ending, reservations: [...reservations] };
   const ranked = endingOfTest({
     ...passed,

@@ -160,11 +160,10 @@ posixTest(
       });
       const context = { signal: interrupt.signal };
       const { result, grade } = await run(SHORT, { round, context });
-      assertEquals([grade, result.kind, result.retry], [
-        "interrupted",
-        round ? "plain" : "run",
-        undefined,
-      ]);
+      assertEquals(
+        [grade, result.kind, result.retry],
+        ["interrupted", round ? "plain" : "run", undefined],
+      );
     }
   },
 );
@@ -364,11 +363,14 @@ posixTest(
     });
     const line = `${twoSamples()} --env A=1`;
     const { task, grade, notes } = await run(`${line} --virtual-time -- x`);
-    assertEquals([task.name, grade, notes], ["samples", "valid", [
-      "Sample 1 of 2",
-      "Sample 2 of 2",
-      "Looking for a cause",
-    ]]);
+    assertEquals(
+      [task.name, grade, notes],
+      ["samples", "valid", [
+        "Sample 1 of 2",
+        "Sample 2 of 2",
+        "Looking for a cause",
+      ]],
+    );
     assertEquals(events.splice(0).join(" "), "stop 3 stop 4 stop 5 stop 6");
     await run(`${line} -- x`); // real time repeats a sample for a second
     assertEquals(events.length, 2 * 2 * 5);

@@ -78,9 +78,10 @@ posixTest(
     );
     const { challenge, faults } = search.settings.choices;
     const { nodeIds, nemesis } = challenge!.test;
-    assertEquals([nodeIds.length, nemesis, faults], [4, ["partition"], [
-      "loss",
-    ]]);
+    assertEquals(
+      [nodeIds.length, nemesis, faults],
+      [4, ["partition"], ["loss"]],
+    );
     for (const name of ["firstSeed", "playsAll", "demands", "noVerdictGrade"]) {
       assertEquals(
         Reflect.get(search.plan, name),
@@ -101,10 +102,10 @@ posixTest(
         fakeWorkshop().workshop,
       );
     const { options } = await prepare(await load());
-    assertEquals([options.test.nodeIds.length, options.hasFixedNodeCount], [
-      4,
-      true,
-    ]);
+    assertEquals(
+      [options.test.nodeIds.length, options.hasFixedNodeCount],
+      [4, true],
+    );
     const path = await load("");
     assertStringIncludes(await refusal(() => prepare(path)), "'leakLoad'");
   },

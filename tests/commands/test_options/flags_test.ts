@@ -16,7 +16,7 @@ import { refusal, words } from "../helpers.ts";
 
 const accepts = async (line: CommandLine, flag: string, value: string) =>
   await refusal(() => parseWithoutHelp(line, [`--${flag}=${value}`])) ===
-    "accepted";
+  "accepted";
 
 Deno.test("flags: each number has its range, and only some may have a fraction", async () => {
   const cases: [CommandLine, flags: string, good: string, bad: string][] = [

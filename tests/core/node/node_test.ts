@@ -753,12 +753,10 @@ Deno.test("if the init handler fails, init gets its error, and the next init run
     };
     for (const msg_id of [1, 2]) {
       const { type, code, text, in_reply_to } = await answer(msg_id);
-      assertEquals([type, code, text, in_reply_to], [
-        "error",
-        11,
-        "no disk",
-        msg_id,
-      ]);
+      assertEquals(
+        [type, code, text, in_reply_to],
+        ["error", 11, "no disk", msg_id],
+      );
     }
     assertEquals(
       request({ type: "early", msg_id: 9 })[0].body.type,
@@ -1548,19 +1546,18 @@ Deno.test("callbacks workload: echo returns the value, and stats the node's coun
       "invalid_lines",
     ]
   ) assertEquals(body[key], 0, key);
-  assertEquals([body.type, body.uptime_ms, body.received], [
-    "stats_ok",
-    1234,
-    3,
-  ]);
+  assertEquals(
+    [body.type, body.uptime_ms, body.received],
+    ["stats_ok", 1234, 3],
+  );
   assert(body.sent === 2);
 });
 
 Deno.test("`maxPending` limits RPCs, by default to 1,000,000, and 0 allows none", () => {
-  const many = byForm<[object, number]>([{ maxPending: 1000 }, 1000], [
-    {},
-    1_000_000,
-  ]);
+  const many = byForm<[object, number]>(
+    [{ maxPending: 1000 }, 1000],
+    [{}, 1_000_000],
+  );
   for (
     const [options, limit] of [many, [{ maxPending: 0 }, 0]] as const
   ) {

@@ -254,10 +254,10 @@ Deno.test("an invalid `replyLimitMs` throws a RangeError", () => {
 
 Deno.test("by default, retries end early enough for an error reply", async () => {
   for (
-    const [options, inMs] of [[{}, 4000], [
-      { replyLimitMs: 1000 },
-      900,
-    ]] as const
+    const [options, inMs] of [
+      [{}, 4000],
+      [{ replyLimitMs: 1000 }, 900],
+    ] as const
   ) {
     const test = new TestNode((node) => {
       node.on("add", async () => {
@@ -297,10 +297,10 @@ Deno.test("the transport's sendReply gets the expiry time, and its `droppedRepli
   });
   receive("c1", { type: "echo", msg_id: 1 });
   receive("n2", { type: "echo", msg_id: 1 });
-  assertEquals(sent.slice(0, 2), [["c0", readableAt + 9500], [
-    "c1",
-    readableAt + 1000,
-  ]]);
+  assertEquals(sent.slice(0, 2), [
+    ["c0", readableAt + 9500],
+    ["c1", readableAt + 1000],
+  ]);
   assertEquals([sent.length, sent[2]!.length], [3, 1]);
   assertEquals(node.stats().dropped_replies, 3);
 });

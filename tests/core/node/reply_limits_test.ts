@@ -28,11 +28,10 @@ Deno.test("reply limits: a new limit and the ids from init apply at once", () =>
   const limits = new ReplyLimits(100, () => {});
   const expiry = (src: string, nodeIds = ["n2"]) =>
     limits.expiryOf({ src, type: "read", readableAt: 1 }, nodeIds);
-  assertEquals([expiry("n2", []), expiry("n2"), expiry("c1")], [
-    101,
-    undefined,
-    101,
-  ]);
+  assertEquals(
+    [expiry("n2", []), expiry("n2"), expiry("c1")],
+    [101, undefined, 101],
+  );
   limits.set("read", 5);
   assertEquals(expiry("c1"), 6);
   for (const service of ["lin-kv", "seq-kv", "lww-kv", "lin-tso"]) {
@@ -41,10 +40,10 @@ Deno.test("reply limits: a new limit and the ids from init apply at once", () =>
 });
 
 for (
-  const [kind, result] of [["nothing", undefined], [
-    "a promise",
-    Promise.resolve(),
-  ]] as const
+  const [kind, result] of [
+    ["nothing", undefined],
+    ["a promise", Promise.resolve()],
+  ] as const
 ) {
   Deno.test(`reply limits: after a handler has returned ${kind}, a newer request doesn't extend its time`, async () => {
     const test = new TestNode((node) =>
@@ -65,9 +64,10 @@ for (
     test.node.send("c1", { type: "news", in_reply_to: null });
     await test.advance(500);
     test.node.send("c1", { type: "news" });
-    assertEquals(test.sent().map(({ body }) => body), [{ type: "news" }, {
-      type: "news",
-    }]);
+    assertEquals(test.sent().map(({ body }) => body), [
+      { type: "news" },
+      { type: "news" },
+    ]);
   });
 }
 

@@ -151,10 +151,12 @@ Deno.test("`retryIf` overrides the default decision", async () => {
       return error === refused || error === timeout || asked.length < 4;
     },
   });
-  assertEquals(asked, [[refused, false], [busy, true], [timeout, false], [
-    busy,
-    true,
-  ]]);
+  assertEquals(asked, [
+    [refused, false],
+    [busy, true],
+    [timeout, false],
+    [busy, true],
+  ]);
   assertEquals([count, (outcome.error as RpcError).definite], [4, false]);
 });
 

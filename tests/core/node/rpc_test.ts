@@ -557,10 +557,10 @@ Deno.test("a request's `deadline_ms` limits the RPCs that its handler sends with
     await ask(none);
     await test.advance(100);
     [sent] = test.sent();
-    assertEquals([sent!.body.type, "deadline_ms" in sent!.body], [
-      "one",
-      false,
-    ]);
+    assertEquals(
+      [sent!.body.type, "deadline_ms" in sent!.body],
+      ["one", false],
+    );
     await test.advance(2000);
     assertEquals(test.sent().length, 1);
   }
@@ -581,10 +581,10 @@ Deno.test("a request's `deadline_ms` limits the RPCs that its handler sends with
 Deno.test("an RPC that doesn't fit into a Map or a Set gets error 11, and leaves nothing behind", () => {
   // Filling one would take 16 million RPCs.
   for (
-    const [prototype, name] of [[Map.prototype, "set"], [
-      Set.prototype,
-      "add",
-    ]] as const
+    const [prototype, name] of [
+      [Map.prototype, "set"],
+      [Set.prototype, "add"],
+    ] as const
   ) {
     const { node } = setUp({ maxPending: 1e9 });
     const { signal } = new AbortController();
@@ -615,10 +615,10 @@ Deno.test("an RPC passes through a replaced send, and only the RPC gets a msg_id
   node.send = (dest: string) => send(dest, { type: "replaced" });
   const msg_id = node.rpc("n2", { type: "x" }, ignore);
   node.send("n2", { type: "x" });
-  assertEquals(test.sent().map(({ body }) => body), [{
-    type: "replaced",
-    msg_id,
-  }, { type: "replaced" }]);
+  assertEquals(test.sent().map(({ body }) => body), [
+    { type: "replaced", msg_id },
+    { type: "replaced" },
+  ]);
 });
 
 Deno.test("a message that takes the number of a failed RPC gets no msg_id", () => {

@@ -199,11 +199,10 @@ Deno.test("update fails with a definite error if it couldn't read or lost every 
     },
   });
   const { error } = await finish((kv) => kv.update("x", () => -1));
-  assertEquals([error?.code, error?.message, error?.definite], [
-    14,
-    "nothing was changed: another value",
-    true,
-  ]);
+  assertEquals(
+    [error?.code, error?.message, error?.definite],
+    [14, "nothing was changed: another value", true],
+  );
 });
 
 Deno.test("update fails with an indefinite error after a cas that timed out", async () => {

@@ -55,10 +55,10 @@ Deno.test("a shared signal ends all calls, also after earlier calls have ended",
   controller.abort();
   const statuses = (await settled).map(({ status }) => status);
   assertEquals(new Set(statuses), new Set(["rejected"]));
-  assertEquals([test.node.pendingCount, listenersOn(controller.signal)], [
-    0,
-    0,
-  ]);
+  assertEquals(
+    [test.node.pendingCount, listenersOn(controller.signal)],
+    [0, 0],
+  );
 });
 
 Deno.test("a simulation reports no leak if a sleep keeps the listener of an RPC's signal", async () => {

@@ -67,12 +67,15 @@ Deno.test("Kv has the same requests and results if its caller changes keys, valu
 });
 
 Deno.test("retry has the same attempts if its caller changes its options and those of each attempt", async () => {
-  const options = fc.record({
-    timeoutMs: fc.integer({ min: 1, max: 100 }),
-    maxAttempts: fc.integer({ min: 1, max: 4 }),
-    idempotent: fc.boolean(),
-    retryIf: fc.constant((_: unknown, byDefault: boolean) => byDefault),
-  }, { requiredKeys: ["maxAttempts"] });
+  const options = fc.record(
+    {
+      timeoutMs: fc.integer({ min: 1, max: 100 }),
+      maxAttempts: fc.integer({ min: 1, max: 4 }),
+      idempotent: fc.boolean(),
+      retryIf: fc.constant((_: unknown, byDefault: boolean) => byDefault),
+    },
+    { requiredKeys: ["maxAttempts"] },
+  );
   const property = fc.property(options, async (options) => {
     await assertNothingShared(async (caller) => {
       const test = new TestNode(() => {});

@@ -21,11 +21,16 @@ function passes(check: (node: { now(): number }) => void, now = 0) {
 }
 
 Deno.test("call forms: the shortcuts accept the same calls as the general check", () => {
-  const calls: unknown[][] = [[], ["a"], [1], ["a", 1], ["a", {}], [1, {}], [
-    "a",
-    1,
-    1,
-  ], ["a", {}, 1]];
+  const calls: unknown[][] = [
+    [],
+    ["a"],
+    [1],
+    ["a", 1],
+    ["a", {}],
+    [1, {}],
+    ["a", 1, 1],
+    ["a", {}, 1],
+  ];
   for (const args of calls) {
     const [first, second] = args;
     assertEquals(
@@ -53,10 +58,13 @@ Deno.test("call forms: a transport needs send or sendTo", () => {
 Deno.test("wall clock: only a date from 2001 to 2286 gets a warning, unless the clock shows dates", () => {
   const isQuiet = (deadline: number, now = 0) =>
     passes((node) => warnOfWallClock(node, deadline), now);
-  assertEquals([
-    isQuiet(1e12 - 1, -5),
-    isQuiet(1e12),
-    isQuiet(1e13),
-    isQuiet(2e12, 2e12 - 500),
-  ], [true, false, true, true]);
+  assertEquals(
+    [
+      isQuiet(1e12 - 1, -5),
+      isQuiet(1e12),
+      isQuiet(1e13),
+      isQuiet(2e12, 2e12 - 500),
+    ],
+    [true, false, true, true],
+  );
 });

@@ -35,10 +35,13 @@ Deno.test("node.rpc warns once of each unknown option, and names the likely one"
     { timeout: 5, colour: 1 },
   ];
   for (const options of all) node.rpc("n2", { type: "x" }, () => {}, options);
-  assertEquals([node.pendingCount, ...warnings], [
-    3,
-    "mistake: node.rpc ignores the unknown option 'timeout': did you mean timeoutMs?",
-    "mistake: node.rpc ignores the unknown option 'colour': use timeoutMs, deadline, signal, mayForward",
-  ]);
+  assertEquals(
+    [node.pendingCount, ...warnings],
+    [
+      3,
+      "mistake: node.rpc ignores the unknown option 'timeout': did you mean timeoutMs?",
+      "mistake: node.rpc ignores the unknown option 'colour': use timeoutMs, deadline, signal, mayForward",
+    ],
+  );
   return node.close();
 });

@@ -56,8 +56,12 @@ Deno.test("watcher: it learns where each handler, timer and RPC began", async ()
         as(
           "rpc",
           () =>
-            node.rpc("n2", { type: "ask" }, () =>
-              node.send("n2", { type: "again" }), { timeoutMs: 50 }),
+            node.rpc(
+              "n2",
+              { type: "ask" },
+              () => node.send("n2", { type: "again" }),
+              { timeoutMs: 50 },
+            ),
         );
         node.send("n2", { type: "direct" });
       }));

@@ -303,10 +303,13 @@ Deno.test("a mistake goes to the transport's log, or to the console if there is 
   method(node, "kv")("only here", 1);
   node.connect({ send() {}, log: (_, text) => logged.push(text) });
   method(node, "stats")(1);
-  assertEquals([[...printed], logged], [
-    ["warn: mistake: argument 2, 1, is one too many: use node.kv(service)"],
-    ["mistake: argument 1, 1, is one too many: use node.stats()"],
-  ]);
+  assertEquals(
+    [[...printed], logged],
+    [
+      ["warn: mistake: argument 2, 1, is one too many: use node.kv(service)"],
+      ["mistake: argument 1, 1, is one too many: use node.stats()"],
+    ],
+  );
 });
 
 Deno.test("receive counts a message that isn't a string as an invalid line", () => {

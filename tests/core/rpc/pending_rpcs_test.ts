@@ -51,10 +51,10 @@ Deno.test('a reply of type "error" settles the RPC with an RpcError', () => {
   pending.register(2, "n2", 0, 100, collect);
   pending.settle(replyFrom("n2", 1, { type: "error", code: 22, text: "no" }));
   pending.settle(replyFrom("n2", 2, { type: "error", code: "x", text: 1 }));
-  assertEquals(errors.map((e) => [e!.code, e!.message]), [[22, "no"], [
-    13,
-    "",
-  ]]);
+  assertEquals(errors.map((e) => [e!.code, e!.message]), [
+    [22, "no"],
+    [13, ""],
+  ]);
 });
 
 Deno.test("late, stray and unknown replies are counted and settle nothing", () => {
@@ -75,12 +75,10 @@ Deno.test("late, stray and unknown replies are counted and settle nothing", () =
   // Another id in the same slot of the settled ids.
   assertEquals(pending.settle(replyFrom("n2", 1 + 16_384)), "unknown");
   const { late, stray, unknown, pending: left } = pending.stats();
-  assertEquals({ late, stray, unknown, left }, {
-    late: 2,
-    stray: 1,
-    unknown: 4,
-    left: 1,
-  });
+  assertEquals(
+    { late, stray, unknown, left },
+    { late: 2, stray: 1, unknown: 4, left: 1 },
+  );
 });
 
 Deno.test("a reply from another node is stray if its RPC is pending, settled or cancelled", () => {
@@ -216,10 +214,10 @@ Deno.test("a timeout error has code 0 and names the destination and the timeout"
   assertEquals(reap(pending, 1234.4), 0);
   assertEquals(reap(new PendingRpcs(10, rethrow), 1e15), 0);
   assertEquals(reap(pending, 1300), 1);
-  assertEquals([error!.code, error!.message], [
-    0,
-    "no reply from n2 within 1234.5 ms",
-  ]);
+  assertEquals(
+    [error!.code, error!.message],
+    [0, "no reply from n2 within 1234.5 ms"],
+  );
   assertEquals(error!.definite, false);
 });
 

@@ -328,10 +328,10 @@ Deno.test("stop removes the timer, also between two time slices, and reports wha
     register(10);
     clock.advance(stoppedAt);
     reaper.stop();
-    assertEquals([reports.map(({ count }) => count), clock.timers], [
-      counts,
-      0,
-    ]);
+    assertEquals(
+      [reports.map(({ count }) => count), clock.timers],
+      [counts, 0],
+    );
   }
 });
 

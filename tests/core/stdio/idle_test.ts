@@ -9,9 +9,12 @@ import { VirtualClock } from "../../../lib/testing/unit/virtual_clock.ts";
 const IDLE_MS = 10_000;
 
 for (
-  const [kind, runtime] of [["real", {}], ["simulated", {
-    isSimulated: true,
-  }]] as const
+  const [kind, runtime] of [
+    ["real", {}],
+    ["simulated", {
+      isSimulated: true,
+    }],
+  ] as const
 ) {
   Deno.test(`a node that was idle for 10 s replies, in a ${kind} process`, async () => {
     const clock = new VirtualClock();

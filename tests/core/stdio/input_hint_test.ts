@@ -35,10 +35,13 @@ const BODY = { type: "pending_count", msg_id: 1 };
 
 Deno.test("a body without an envelope gets an example that works, before and after init", async () => {
   for (
-    const [init, replies] of [[true, ["pending_count_ok"]], [false, [
-      "init_ok",
-      "pending_count_ok",
-    ]]] as const
+    const [init, replies] of [
+      [true, ["pending_count_ok"]],
+      [false, [
+        "init_ok",
+        "pending_count_ok",
+      ]],
+    ] as const
   ) {
     const { hints } = await paste(JSON.stringify(BODY), init);
     assertEquals(hints.length, 1);

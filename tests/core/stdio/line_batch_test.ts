@@ -57,9 +57,12 @@ Deno.test("Outbox: it counts its writes and its expired lines", async () => {
     outbox.runAndFlush(() => outbox.send("a", expiresAt));
     await outbox.flush();
   }
-  assertEquals([outbox.writeCount, outbox.droppedLineCount, events], [1, 1, [
-    "dropped 1",
-  ]]);
+  assertEquals(
+    [outbox.writeCount, outbox.droppedLineCount, events],
+    [1, 1, [
+      "dropped 1",
+    ]],
+  );
 });
 
 Deno.test("Outbox: after a failure, it keeps and writes nothing", async () => {

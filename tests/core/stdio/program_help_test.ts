@@ -31,12 +31,15 @@ Deno.test("program help: a workload's help has its name, and its first two optio
     ...PROGRAM,
     workloadArgument: "first",
   });
-  assertEquals([name, does, common], ["app first", "one", [
-    "mode",
-    "wait",
-    "rpc-timeout",
-    "log-level",
-  ]]);
+  assertEquals(
+    [name, does, common],
+    ["app first", "one", [
+      "mode",
+      "wait",
+      "rpc-timeout",
+      "log-level",
+    ]],
+  );
   assertEquals(Object.keys(options).map((option) => flags[option]!.value), [
     "x|y",
     "MS",
@@ -48,11 +51,10 @@ Deno.test("program help: a workload's help has its name, and its first two optio
 Deno.test("program help: the overview lists the workloads, with their first message ids", () => {
   const { does, usage, lists, flags, notes, examples, common } =
     describeProgram(PROGRAM);
-  assertEquals([does, usage, common!.length], [
-    "",
-    ["[WORKLOAD] [options]"],
-    4,
-  ]);
+  assertEquals(
+    [does, usage, common!.length],
+    ["", ["[WORKLOAD] [options]"], 4],
+  );
   assertEquals(lists, {
     Commands: {},
     Workloads: { first: "one", second: "two", third: "three" },
@@ -72,11 +74,10 @@ Deno.test("program help: the overview lists the workloads, with their first mess
 Deno.test("program help: commands take the place of options in the summary", () => {
   const own = { commands: { test: "tests" }, examples: { try: "test" } };
   const { usage, common, examples } = describeProgram({ ...PROGRAM, ...own });
-  assertEquals([usage, common, examples], [
-    ["[WORKLOAD | COMMAND] [options]"],
-    [],
-    own.examples,
-  ]);
+  assertEquals(
+    [usage, common, examples],
+    [["[WORKLOAD | COMMAND] [options]"], [], own.examples],
+  );
 });
 
 Deno.test("program: a workload gets the defaults of its options, and nothing for a text", async () => {

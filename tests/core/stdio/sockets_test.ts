@@ -34,11 +34,10 @@ Deno.test("sockets: a socket pauses only while bytes wait for a read", async () 
   arrive([1, 2]);
   assertEquals([await first, socket.isPaused], [[1, 2], false]);
   arrive([3]);
-  assertEquals([socket.isPaused, await read(), socket.isPaused], [
-    true,
-    [3],
-    false,
-  ]);
+  assertEquals(
+    [socket.isPaused, await read(), socket.isPaused],
+    [true, [3], false],
+  );
   const last = read();
   socket.emit("end");
   assertEquals(await last, null);

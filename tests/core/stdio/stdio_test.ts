@@ -172,9 +172,10 @@ Deno.test("serve's log receives the node's log lines, unless the node has its ow
 Deno.test("`logLevel` hides less important lines, and debug shows every received and sent message", async () => {
   const levels: Record<string, string[]> = {};
   for (const logLevel of LOG_LEVELS) {
-    const { input, output, logged, run } = setUp({ logLevel }, {
-      log: undefined,
-    });
+    const { input, output, logged, run } = setUp(
+      { logLevel },
+      { log: undefined },
+    );
     input.add(INIT + "nonsense\n" + echo(2, "a") + "\n", null);
     await run();
     levels[logLevel] = logged.map(([level]) => level);
@@ -675,16 +676,19 @@ async function timeToFail(
 ): Promise<number> {
   const first = new Feed().add(INIT);
   let ended = false;
-  const { node, run } = setUp({
-    input: {
-      read: (buffer) =>
-        ended
-          ? Promise.resolve(null)
-          : first.reads === 0
-          ? first.read(buffer)
-          : read(buffer),
+  const { node, run } = setUp(
+    {
+      input: {
+        read: (buffer) =>
+          ended
+            ? Promise.resolve(null)
+            : first.reads === 0
+            ? first.read(buffer)
+            : read(buffer),
+      },
     },
-  }, { inputGraceMs });
+    { inputGraceMs },
+  );
   const running = run();
   while (node.nodeId === "") await turn();
   const startedAt = performance.now();
@@ -929,9 +933,10 @@ Deno.test("serve ends only after a running check for input has completed", async
 
 for (const answered of [true, false]) {
   Deno.test(`no RPC expires while a blocked stdout stops reading; afterwards ${answered ? "its reply is handled" : "it times out"}`, async () => {
-    const { node, input, output, run } = setUp({ maxOutputBytes: 4000 }, {
-      inputGraceMs: 1_000_000,
-    });
+    const { node, input, output, run } = setUp(
+      { maxOutputBytes: 4000 },
+      { inputGraceMs: 1_000_000 },
+    );
     const { blocked, open } = block(output);
     input.add(INIT, echo(1, "x".repeat(3000)) + "\n");
     const running = run();

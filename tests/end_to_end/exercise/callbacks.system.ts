@@ -179,10 +179,10 @@ const WATCHED: Record<string, Change[]> = {
 
 /** Solutions that never call a function for a timeout, but may signal it in another way. */
 const UNWATCHED: Record<string, Change[]> = {
-  "a method with another name": [[
-    SIGNATURE,
-    SIGNATURE.replace("async_rpc", "rpc"),
-  ], ["node.async_rpc", "node.rpc"]],
+  "a method with another name": [
+    [SIGNATURE, SIGNATURE.replace("async_rpc", "rpc")],
+    ["node.async_rpc", "node.rpc"],
+  ],
   "a method with another parameter": [[
     "callback):",
     "callback, on_timeout=None):",

@@ -295,8 +295,11 @@ test("maelstrom: a missing program or invalid option exits with 2 and names the 
 
 test("maelstrom --list shows the command lines", async () => {
   const { code, stdout } = await maelstrom(["g-set", "--list"]);
-  assertEquals([code, stdout], [
-    0,
-    "maelstrom test -w g-set --bin dist/gyre --node-count 5 --rate 100 --nemesis partition --time-limit 20 -- g-set\n",
-  ]);
+  assertEquals(
+    [code, stdout],
+    [
+      0,
+      "maelstrom test -w g-set --bin dist/gyre --node-count 5 --rate 100 --nemesis partition --time-limit 20 -- g-set\n",
+    ],
+  );
 });

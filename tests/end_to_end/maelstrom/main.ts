@@ -179,8 +179,8 @@ Partitions are random. While one leaves no connected majority, nodes that use Ra
 The runs at rate 100000 measure the highest throughput. The nodes of unique-ids send each other nothing, so that run shows Maelstrom's own limit on this machine, at two messages per request.
 
 Measured with \`${
-      ["MAELSTROM=… deno task verify maelstrom", ...positionals].join(" ")
-    } --seconds ${seconds} --save\`: see [docs/nodes/workloads.md](../../docs/nodes/workloads.md#under-maelstrom).
+  ["MAELSTROM=… deno task verify maelstrom", ...positionals].join(" ")
+} --seconds ${seconds} --save\`: see [docs/nodes/workloads.md](../../docs/nodes/workloads.md#under-maelstrom).
 `,
   );
 }

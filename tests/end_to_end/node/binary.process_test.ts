@@ -135,11 +135,14 @@ test("at the end of the input, all requests are answered and pending RPCs are ca
   });
   await node.request({ type: "echo", msg_id: 3, echo: "last" });
   const { code, rest, stderr } = await node.end();
-  assertEquals([code, rest.map(({ body }) => body.type)], [0, [
-    "echo",
-    "send_fire_forget_ok",
-    "echo_ok",
-  ]]);
+  assertEquals(
+    [code, rest.map(({ body }) => body.type)],
+    [0, [
+      "echo",
+      "send_fire_forget_ok",
+      "echo_ok",
+    ]],
+  );
   assertStringIncludes(
     linesOf(stderr).at(-1)!,
     "stopped at the end of the input: 1 RPC: 0 answered, 0 reaped, 1 cancelled; 0 invalid lines",
@@ -428,15 +431,18 @@ for (
     [["broadcast", "–-aim"], ["did you mean --aim? (try --help)"]],
     [["--help=yes"], ["'--help' takes no value"]],
     [["--rpc-timeout"], ["'--rpc-timeout' needs a value"]],
-    [["--log-level=loud"], [
-      "--log-level must be one of error, warn, info, debug, not 'loud'",
-    ]],
-    [["--rpc-timeout", "-5"], [
-      "--rpc-timeout must be a number from 1 to 2073600000, not '-5'",
-    ]],
-    [["--rpc-timeout", "--log-level"], [
-      "write --rpc-timeout=--log-level if that is '--log-level'",
-    ]],
+    [
+      ["--log-level=loud"],
+      ["--log-level must be one of error, warn, info, debug, not 'loud'"],
+    ],
+    [
+      ["--rpc-timeout", "-5"],
+      ["--rpc-timeout must be a number from 1 to 2073600000, not '-5'"],
+    ],
+    [
+      ["--rpc-timeout", "--log-level"],
+      ["write --rpc-timeout=--log-level if that is '--log-level'"],
+    ],
   ] as const
 ) {
   test(`invalid arguments cause one error line and exit code 2: ${args}`, async () => {

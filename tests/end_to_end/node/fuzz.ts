@@ -669,8 +669,8 @@ async function main(): Promise<void> {
       console.error(
         `fuzz: seed ${seed + k}: ${(error as Error).message}
 replay: deno task verify fuzz --seed ${seed + k} --lines ${count}${
-          real ? " --process" : ""
-        }`,
+  real ? " --process" : ""
+}`,
       );
       Deno.exit(1);
     }

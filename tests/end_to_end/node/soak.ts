@@ -217,12 +217,12 @@ const { code } = await child.status;
 console.log(
   `registered ${stats.registered} = replied ${stats.replied} + reaped ${stats.reaped} + cancelled ${stats.cancelled}
 lost ${done.lost}, answered late ${done.late}; answered in time, but reaped: ${
-    stats.reaped - done.lost - done.late
-  }
+  stats.reaped - done.lost - done.late
+}
 late ${stats.late}, duplicate ${stats.duplicate}, unknown ${stats.unknown}: too long ago to be remembered
 memory ${mb(warm)} after ${WARM_UP} RPCs, ${mb(last)} after the last: ${
-    (100 * (last / warm - 1)).toFixed(1)
-  } %`,
+  (100 * (last / warm - 1)).toFixed(1)
+} %`,
 );
 if (code !== 0) fail(`exit code ${code}`);
 if (last > warm * (1 + GROWTH / 100)) {

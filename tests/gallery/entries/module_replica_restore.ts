@@ -17,19 +17,23 @@ export function setUp(node: Node, { journal }: SimulatedProcess): void {
     if (!map.has(key)) throw new RpcError(20, "no key");
     return map.get(key);
   };
-  const replica = new Replica<Command, unknown>(node, {
-    apply({ type, key, value, from, to }) {
-      if (type === "write") return void map.set(key, value);
-      if (read(key) !== from) throw new RpcError(22, "other value");
-      map.set(key, to);
+  const replica = new Replica<Command, unknown>(
+    node,
+    {
+      apply({ type, key, value, from, to }) {
+        if (type === "write") return void map.set(key, value);
+        if (read(key) !== from) throw new RpcError(22, "other value");
+        map.set(key, to);
+      },
+      read,
+      save: () => Object.fromEntries(map),
+      restore(state) {
+        // Bug (quoted): the key 5 comes back as "5".
+        map = new Map(Object.entries(state as object));
+      },
     },
-    read,
-    save: () => Object.fromEntries(map),
-    restore(state) {
-      // Bug (quoted): the key 5 comes back as "5".
-      map = new Map(Object.entries(state as object));
-    },
-  }, { journal });
+    { journal },
+  );
   node.on("read", async ({ body }, limits) => ({
     value: await replica.read(body.key, limits),
   }));

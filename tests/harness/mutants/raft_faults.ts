@@ -219,8 +219,12 @@ export const RAFT_FAULTS: Readonly<Record<string, () => Repair>> = {
         "isStale",
         ({ state }) => () => state === "snapshot",
       ),
-      replace(Progress.prototype, "probe", (progress, probe) => (nextIndex) =>
-        probe(Math.min(nextIndex, progress.nextIndex - 1))),
+      replace(
+        Progress.prototype,
+        "probe",
+        (progress, probe) => (nextIndex) =>
+          probe(Math.min(nextIndex, progress.nextIndex - 1)),
+      ),
     ),
   "a follower acknowledges entries that it ignores": () => {
     const ignored = new WeakMap<Raft, Map<number, number>>();

@@ -199,10 +199,10 @@ Deno.test("lessons: gossip reconnects n0 once it is cut off and lacks news", () 
     kind: "partition",
     groups: [["n0", "n1", "n2"]],
   });
-  assertEquals([
-    act("gossip", { nodes: behind }, 1),
-    controls("gossip")[1]!.isAwaited,
-  ], [undefined, true]);
+  assertEquals(
+    [act("gossip", { nodes: behind }, 1), controls("gossip")[1]!.isAwaited],
+    [undefined, true],
+  );
   const otherCuts = cutsBetween("n2", "n0", "n1");
   assertEquals(act("gossip", { nodes: behind, cuts: otherCuts }, 1), undefined);
 });
@@ -263,12 +263,15 @@ Deno.test("lessons: the leader is crashed once all have seen it, unless that has
     controls("election")[0]!.isOver!(
       sampleFrame({ nodes: sampleNodes(...nodes) }),
     );
-  assertEquals([
-    isOver({}),
-    isOver(LEADER, { state: "down" }),
-    isOver({}, { ...LEADER, state: "down" }),
-    isOver({ ...LEADER, term: 2 }),
-  ], [false, false, true, true]);
+  assertEquals(
+    [
+      isOver({}),
+      isOver(LEADER, { state: "down" }),
+      isOver({}, { ...LEADER, state: "down" }),
+      isOver({ ...LEADER, term: 2 }),
+    ],
+    [false, false, true, true],
+  );
 });
 
 Deno.test("lessons: a new client asks the node that is cut off", () => {
@@ -278,10 +281,13 @@ Deno.test("lessons: a new client asks the node that is cut off", () => {
     clients: ["c10", "c9"],
   };
   const cuts = cutsBetween("n1", "n0", "n2");
-  assertEquals([act("deposed", frame), controls("deposed")[0]!.pauses], [{
-    kind: "partition",
-    groups: [["n0", "n2"], ["n1"]],
-  }, true]);
+  assertEquals(
+    [act("deposed", frame), controls("deposed")[0]!.pauses],
+    [{
+      kind: "partition",
+      groups: [["n0", "n2"], ["n1"]],
+    }, true],
+  );
   assertEquals(act("deposed", frame, 1), undefined);
   assertEquals(act("deposed", { ...frame, cuts }, 1), {
     kind: "ask",
@@ -308,10 +314,10 @@ Deno.test("lessons: their texts are whole sentences, and their titles and answer
       );
     }
     match(question.text, /^[A-Zn].*\?$/);
-    assertEquals([parts.includes(""), fixed === undefined], [
-      false,
-      better === undefined,
-    ]);
+    assertEquals(
+      [parts.includes(""), fixed === undefined],
+      [false, better === undefined],
+    );
     if (fixed) match(fixed.text, SENTENCE);
   }
 });
@@ -401,10 +407,12 @@ Deno.test("lessons: a task isn't done before its effect shows, or by the effect 
   const cutOff = { ...led, cuts: cutsBetween("n0", "n1", "n2") };
   assertEquals(
     ["failed", "unanswered", "waits", "answered"].map((outcome) =>
-      isDoneAfter("deposed", cutOff, [[partition, led], [
-        { kind: "ask" },
+      isDoneAfter(
+        "deposed",
         cutOff,
-      ]], [{ number: 1, f: "read", node: "n0", outcome }])
+        [[partition, led], [{ kind: "ask" }, cutOff]],
+        [{ number: 1, f: "read", node: "n0", outcome }],
+      )
     ),
     [true, true, false, false],
   );

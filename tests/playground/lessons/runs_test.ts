@@ -53,11 +53,14 @@ Deno.test("runs: the first six workloads are challenges, and variants share a ba
 });
 
 Deno.test("runs: after the clients come the recovery and two quiet periods", () => {
-  assertEquals([
-    activeUntil({ seed: 1 }),
-    earliestEndMs({ seed: 1 }),
-    earliestEndMs(createRun("echo").options),
-  ], [10_000, 40_000, 36_000]);
+  assertEquals(
+    [
+      activeUntil({ seed: 1 }),
+      earliestEndMs({ seed: 1 }),
+      earliestEndMs(createRun("echo").options),
+    ],
+    [10_000, 40_000, 36_000],
+  );
 });
 
 Deno.test("a point has a step only if more follow at its time", () => {

@@ -63,14 +63,12 @@ function escapes(url: string): string[] {
   const frame = `<iframe srcdoc='${refresh}'></iframe>`;
   const svg =
     `<svg><a href=${url}><text>1</text></a><text id=editor-code onload=alert()>2</text>${frame}</svg>`;
-  return [refresh, frame, svg].map((html) =>
-    `const { join } = Array.prototype;
+  return [refresh, frame, svg].map((html) => `const { join } = Array.prototype;
 Array.prototype.join = function (by) {
   const text = join.call(this, by);
   return text.startsWith("<svg") ? ${JSON.stringify(html)} + text : text;
 };
 export function setUp(node) {
   node.on("echo", ({ body }) => ({ echo: body.echo }));
-}`
-  );
+}`);
 }

@@ -242,10 +242,10 @@ inPage(
     const { keyboard } = page;
     await playground.goTo(1000);
     for (
-      const [name, state] of [["Crash", /^n2, down/], [
-        "Restart",
-        /^n2, starting/,
-      ]] as const
+      const [name, state] of [
+        ["Crash", /^n2, down/],
+        ["Restart", /^n2, starting/],
+      ] as const
     ) {
       await playground.node("n2").focus();
       await keyboard.press("Enter");
@@ -328,8 +328,8 @@ inPage(
         ctx.drawImage(shown, 0, 0);
         const from = ${Math.round(x - stage.x + width / 2)} + 7;
         const { data } = ctx.getImageData(from, ${
-        Math.round(y - stage.y)
-      }, 25, 1);
+          Math.round(y - stage.y)
+        }, 25, 1);
         const isRing = (i) =>
           Math.abs(data[4 * i] - 66) + Math.abs(data[4 * i + 1] - 99) < 60;
         let count = 0;
@@ -375,9 +375,9 @@ inPage(
           x: at.x + (to.x - from.x) * part,
           y: at.y + (to.y - from.y) * part,
         };
-        const isFree = [...places.values()].every((node) =>
-          away(node, place) > width
-        ) && shown.every((one) => one.at === at || away(one.at, place) > 30);
+        const isFree =
+          [...places.values()].every((node) => away(node, place) > width) &&
+          shown.every((one) => one.at === at || away(one.at, place) > 30);
         return isFree ? [{ place, name: `${src} → ${dest}` }] : [];
       })[0];
       if (found === undefined) continue;
@@ -545,7 +545,9 @@ const PILES_HASH = `#${await encodeLink({
   source: `export function setUp(node, { show }) {
   show(() => node.pendingCount + " waiting");
   ${
-    JSON.stringify(PILES)
+    JSON.stringify(
+      PILES,
+    )
   }.forEach((count, index) => node.after(1000 * (index + 1), () => {
     while (node.nodeId === "n0" && node.pendingCount < count) {
       node.rpc("nobody", { type: "hello" }, () => {}, { timeoutMs: 60_000 });

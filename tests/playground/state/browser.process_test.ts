@@ -31,10 +31,12 @@ Deno.test("keys: arrows step, also when held, and with Shift from decision to de
       assertEquals(await press(page, key, fields), true);
     }
   }
-  assertEquals(page.takeCalls(), [["step", false], ["back", false], [
-    "step",
-    true,
-  ], ["back", true]]);
+  assertEquals(page.takeCalls(), [
+    ["step", false],
+    ["back", false],
+    ["step", true],
+    ["back", true],
+  ]);
 });
 
 Deno.test("keys: Space plays once, and doesn't press the button that has the focus", async () => {
@@ -43,11 +45,14 @@ Deno.test("keys: Space plays once, and doesn't press the button that has the foc
   await press(page, " ", { target, shiftKey: true });
   await press(page, " ", { target, repeat: true });
   assertEquals(model.playing.value, true);
-  assertEquals([
-    await press(page, " ", { target }, "keyup"),
-    await press(page, "Enter", { target }, "keyup"),
-    await press(page, " ", { target: new FakeElement("textarea") }, "keyup"),
-  ], [true, false, false]);
+  assertEquals(
+    [
+      await press(page, " ", { target }, "keyup"),
+      await press(page, "Enter", { target }, "keyup"),
+      await press(page, " ", { target: new FakeElement("textarea") }, "keyup"),
+    ],
+    [true, false, false],
+  );
 });
 
 Deno.test("keys: Space presses an answer that is not chosen yet", async () => {
@@ -55,11 +60,14 @@ Deno.test("keys: Space presses an answer that is not chosen yet", async () => {
   const target = new FakeElement(".guess [aria-pressed=false]");
   target.matches = (selectors) =>
     selectors.includes(target.name) || selectors.startsWith("button");
-  assertEquals([
-    await press(page, " ", { target }),
-    await press(page, " ", { target }, "keyup"),
-    model.playing.value,
-  ], [false, false, false]);
+  assertEquals(
+    [
+      await press(page, " ", { target }),
+      await press(page, " ", { target }, "keyup"),
+      model.playing.value,
+    ],
+    [false, false, false],
+  );
 });
 
 Deno.test("keys: the browser's shortcuts, and elements that need a key, keep it", async () => {
@@ -82,20 +90,19 @@ Deno.test("keys: Escape closes the drawer and the menu, and deselects only a mes
   const message = { kind: "message", m: 1 } as const;
   const node = { kind: "node", id: "n0" } as const;
   for (
-    const [selection, hasMenu, after] of [[message, true, undefined], [
-      message,
-      false,
-      message,
-    ], [node, true, node]] as const
+    const [selection, hasMenu, after] of [
+      [message, true, undefined],
+      [message, false, message],
+      [node, true, node],
+    ] as const
   ) {
     model.select(selection, { opensMenu: hasMenu });
     model.drawer.value = "setup";
     await press(page, "Escape");
-    assertEquals([
-      model.selected.value,
-      model.menuOpen.value,
-      model.drawer.value,
-    ], [after, false, undefined]);
+    assertEquals(
+      [model.selected.value, model.menuOpen.value, model.drawer.value],
+      [after, false, undefined],
+    );
   }
 });
 
@@ -157,13 +164,16 @@ Deno.test("trouble: unhandled errors and rejections become a notice, but not war
     addEventListener: page.listeners.set.bind(page.listeners),
   });
   trouble.reportUnhandledErrors();
-  const texts =
-    ([["error", {}], ["error", { error: "A" }], ["unhandledrejection", {
+  const texts = ([
+    ["error", {}],
+    ["error", { error: "A" }],
+    ["unhandledrejection", {
       reason: "B",
-    }]] as const).map(([type, event]) => {
-      page.listeners.get(type)!(event);
-      return model.notice.value?.text;
-    });
+    }],
+  ] as const).map(([type, event]) => {
+    page.listeners.get(type)!(event);
+    return model.notice.value?.text;
+  });
   const start = "Something in this page failed. A newer browser may help.";
   assertEquals(texts, [undefined, `${start} (A)`, `${start} (B)`]);
 });

@@ -24,21 +24,23 @@ const runCode = (source: string) =>
 Deno.test("files: an edit is stored at once, in the format of earlier releases", async () => {
   await using page = new FakePage();
   openFile(fileFor("lin-kv-proxy"));
-  assertEquals([edit(exampleOf("lin-kv")), files.isOwn.value, stored(page)], [
-    "own lin-kv",
-    false,
-    {},
-  ]);
+  assertEquals(
+    [edit(exampleOf("lin-kv")), files.isOwn.value, stored(page)],
+    ["own lin-kv", false, {}],
+  );
   assertEquals([edit("a"), files.isOwn.value], ["own lin-kv", true]);
   assertEquals(
     page.localStorage.getItem("gyre files"),
     '{"own lin-kv":{"id":"own lin-kv","name":"My lin-kv node","workload":"lin-kv-proxy","code":"a"}}',
   );
-  assertEquals([
-    fileFor("lin-kv").code,
-    files.isStored("own lin-kv"),
-    files.isStored("own echo"),
-  ], ["a", true, false]);
+  assertEquals(
+    [
+      fileFor("lin-kv").code,
+      files.isStored("own lin-kv"),
+      files.isStored("own echo"),
+    ],
+    ["a", true, false],
+  );
 });
 
 test("files: the page starts with the file that was edited last, or else the example for echo", async () => {
@@ -66,10 +68,10 @@ Deno.test("files: the code of a link or a lesson never changes, so an edit makes
     edit(code);
   }
   openSource(retries.run.source!, "g-counter");
-  assertEquals([file.value.id, file.value.name], [
-    "lesson retries",
-    "Lesson 6",
-  ]);
+  assertEquals(
+    [file.value.id, file.value.name],
+    ["lesson retries", "Lesson 6"],
+  );
   assertEquals(edit("third"), "copy 3");
   assertEquals(Object.values(stored(page)), [
     {
@@ -118,10 +120,10 @@ Deno.test("files: an edit doesn't overwrite that of another tab, and neither doe
   edit("mine");
   page.storeElsewhere("gyre files", { a: sample("a", "theirs") });
   const copy = edit("mine, again");
-  assertEquals([stored(page).a.code, stored(page)[copy].code], [
-    "theirs",
-    "mine, again",
-  ]);
+  assertEquals(
+    [stored(page).a.code, stored(page)[copy].code],
+    ["theirs", "mine, again"],
+  );
   assertEquals(
     model.notice.value?.text,
     "Another tab has changed “File a”, too. Your version is now a copy.",
@@ -168,11 +170,10 @@ Deno.test("files: a new file has the example, and doesn't replace the user's fir
   assertEquals(files.newFile("echo"), fileFor("echo"));
   edit("mine");
   const { id, name, code } = files.newFile("echo");
-  assertEquals([id.split(" ")[0], name, code], [
-    "copy",
-    "My echo node (2)",
-    exampleOf("echo"),
-  ]);
+  assertEquals(
+    [id.split(" ")[0], name, code],
+    ["copy", "My echo node (2)", exampleOf("echo")],
+  );
 });
 
 Deno.test("files: a file remembers another workload, but not another variant of its own", async () => {
@@ -189,15 +190,15 @@ Deno.test("files: the page knows whether the code in the editor runs, and what t
   assertEquals(runState.value, "not running");
   openSource("old", "echo");
   runCode("old");
-  assertEquals([runState.value, describeSource("old")], [
-    "running",
-    "From a link: echo",
-  ]);
+  assertEquals(
+    [runState.value, describeSource("old")],
+    ["running", "From a link: echo"],
+  );
   edit("new");
-  assertEquals([runState.value, describeSource("gone")], [
-    "changed",
-    "My copy of echo, before your changes",
-  ]);
+  assertEquals(
+    [runState.value, describeSource("gone")],
+    ["changed", "My copy of echo, before your changes"],
+  );
   openFile(fileFor("echo"));
   edit("own");
   assertEquals(runState.value, "not running");
@@ -216,15 +217,15 @@ Deno.test("settings: the user's code runs as it last did, despite other workload
   const library = show(createRun("g-counter", { seed: 6 }));
   assertEquals(settingsFor("g-counter", undefined), library);
   show(createRun("echo"));
-  assertEquals([
-    settingsFor("g-counter", undefined),
-    settingsFor("g-set", undefined),
-  ], [own, undefined]);
+  assertEquals(
+    [settingsFor("g-counter", undefined), settingsFor("g-set", undefined)],
+    [own, undefined],
+  );
   show(retries.run);
-  assertEquals([
-    settingsFor("g-counter", undefined),
-    settingsFor("g-counter", "retries"),
-  ], [own, retries.run]);
+  assertEquals(
+    [settingsFor("g-counter", undefined), settingsFor("g-counter", "retries")],
+    [own, retries.run],
+  );
   model.lesson.value = retries;
   assertEquals(settingsFor("g-counter", undefined), retries.run);
 });

@@ -37,15 +37,14 @@ Deno.test("intervene: a change forgets the later part of the run, which goes on 
   violations.value = [sampleBroken(100), sampleBroken(101)];
   reachedMs.value = 900;
   assertEquals(await changes.intervene(CRASH), true);
-  assertEquals([violations.value, reachedMs.value, playing.value], [
-    [sampleBroken(100)],
-    100,
-    false,
-  ]);
-  assertEquals([interventions.value, undoStack.value], [
-    [{ ...CRASH, atMs: 100 }],
-    [[]],
-  ]);
+  assertEquals(
+    [violations.value, reachedMs.value, playing.value],
+    [[sampleBroken(100)], 100, false],
+  );
+  assertEquals(
+    [interventions.value, undoStack.value],
+    [[{ ...CRASH, atMs: 100 }], [[]]],
+  );
   playing.value = true;
   await changes.intervene(CRASH);
   assertEquals(playing.value, true);
@@ -56,11 +55,14 @@ Deno.test("intervene: a change forgets the later part of the run, which goes on 
 
 Deno.test("intervene: a run is extended first if its clients have finished", async () => {
   for (
-    const [atMs, names] of [[19_999, ["intervene"]], [20_000, [
-      "extended",
-      "load",
-      "intervene",
-    ]]] as const
+    const [atMs, names] of [
+      [19_999, ["intervene"]],
+      [20_000, [
+        "extended",
+        "load",
+        "intervene",
+      ]],
+    ] as const
   ) {
     await using page = await FakePage.at(atMs);
     await changes.intervene(CRASH);
@@ -79,10 +81,13 @@ Deno.test("intervene: a refused change is reported, unless it was only a try", a
     false,
     undefined,
   ]);
-  assertEquals([await changes.intervene(CRASH), notice.value], [false, {
-    tone: "bad",
-    text: "Too late",
-  }]);
+  assertEquals(
+    [await changes.intervene(CRASH), notice.value],
+    [false, {
+      tone: "bad",
+      text: "Too late",
+    }],
+  );
   assertEquals([playing.value, undoStack.value], [true, []]);
 });
 
@@ -108,20 +113,22 @@ Deno.test("undo: partitions at the same time are undone together, and other chan
 
 Deno.test("undo: after a reload, it removes the last change so far, with the partitions that it has replaced", async () => {
   const split = partition(["n0"], ["n1"]);
-  const all = [{ ...split, atMs: 50 }, { ...split, atMs: 100 }, {
-    ...split,
-    atMs: 100,
-  }, { ...CRASH, atMs: 101 }];
+  const all = [
+    { ...split, atMs: 50 },
+    { ...split, atMs: 100 },
+    { ...split, atMs: 100 },
+    { ...CRASH, atMs: 101 },
+  ];
   await using _page = await FakePage.at(
     100,
     createRun("echo", { interventions: all }),
   );
   assertEquals(model.changesUntil(100), all.slice(0, 3));
   await changes.undo();
-  assertEquals([interventions.value, undoStack.value], [
-    [all[0]!, all[3]!],
-    [],
-  ]);
+  assertEquals(
+    [interventions.value, undoStack.value],
+    [[all[0]!, all[3]!], []],
+  );
 });
 
 Deno.test("intervene: other interventions replace the present ones only if the worker accepts them", async () => {
@@ -133,12 +140,10 @@ Deno.test("intervene: other interventions replace the present ones only if the w
   violations.value = [sampleBroken(50)];
   page.session.load = failWith({ message: "No" });
   assertEquals(await changes.changeInterventions([]), false);
-  assertEquals([
-    interventions.value,
-    violations.value,
-    reachedMs.value,
-    playing.value,
-  ], [[CRASH], [sampleBroken(50)], 100, false]);
+  assertEquals(
+    [interventions.value, violations.value, reachedMs.value, playing.value],
+    [[CRASH], [sampleBroken(50)], 100, false],
+  );
   assertEquals(page.location.hash, hash);
 });
 
@@ -260,11 +265,9 @@ Deno.test("intervene: the run pauses meanwhile, and the result is ignored if ano
     assertEquals(playing.value, false);
     await run.begin(createRun("echo"));
     late.resolve(undefined);
-    assertEquals([
-      await intervening,
-      interventions.value,
-      notice.value,
-      playing.value,
-    ], [false, [], undefined, false]);
+    assertEquals(
+      [await intervening, interventions.value, notice.value, playing.value],
+      [false, [], undefined, false],
+    );
   }
 });

@@ -20,11 +20,10 @@ function effect(
   fields: Partial<Frame> = {},
   hasDisks = false,
 ) {
-  const elected = [{ node: "n1", term: 1, atMs: 10 }, {
-    node: "n0",
-    term: 2,
-    atMs: 100,
-  }];
+  const elected = [
+    { node: "n1", term: 1, atMs: 10 },
+    { node: "n0", term: 2, atMs: 100 },
+  ];
   return findLeadership(
     sampleFrame({
       nowMs: 500,
@@ -127,10 +126,10 @@ Deno.test("leadership: a restart and a follower's fast clock are reported, but n
     leader: "n0",
     node: "n1",
   });
-  assertEquals([
-    after("clock", { node: "n0", rate: 2 }),
-    after("clock", { node: "n1" }),
-  ], [undefined, undefined]);
+  assertEquals(
+    [after("clock", { node: "n0", rate: 2 }), after("clock", { node: "n1" })],
+    [undefined, undefined],
+  );
 });
 
 Deno.test("leadership: a node in a later term is ahead while it is away, and deposes the leader when it is back", () => {
@@ -160,20 +159,17 @@ Deno.test("leadership: after a healing, the leader is new only to nodes that lef
   const split = (atMs: number) => at(atMs, "partition", { groups: [[], []] });
   const healed = { step: "healed", leader: "n0", term: 2 } as const;
   assertEquals(
-    effect([LEADER, { role: "leader", term: 1 }, {}], [
-      split(50),
-      split(150),
-      connect(300),
-    ]),
+    effect(
+      [LEADER, { role: "leader", term: 1 }, {}],
+      [split(50), split(150), connect(300)],
+    ),
     { ...healed, isNew: true, old: "n1" },
   );
   assertEquals(
-    effect([LEADER, {}, {}], [
-      split(50),
-      connect(60),
-      split(100),
-      connect(300),
-    ]),
+    effect(
+      [LEADER, {}, {}],
+      [split(50), connect(60), split(100), connect(300)],
+    ),
     { ...healed, isNew: false, old: undefined },
   );
   const resumed = [
@@ -189,9 +185,10 @@ Deno.test("leadership: after a healing, the leader is new only to nodes that lef
 
 Deno.test("leadership: a slow follower still votes", () => {
   assertEquals(
-    effect([LEADER, { state: "slow" }, DOWN], [
-      at(200, "slow", { node: "n1" }),
-    ]),
+    effect(
+      [LEADER, { state: "slow" }, DOWN],
+      [at(200, "slow", { node: "n1" })],
+    ),
     { step: "majority", leader: "n0", lost: { node: "n1", how: "slow" } },
   );
 });

@@ -45,23 +45,23 @@ Deno.test("lesson: it begins at its own time and speed, with its code, in a new 
   guess.value = doneMs.value = lessons.repeated.value = 1;
   isRepeating.value = true;
   await lessons.beginLesson(leak);
-  assertEquals([
-    frame.value?.nowMs,
-    model.speed.value,
-    files.file.value.name,
-    page.history.length,
-  ], [1500, 1, "Lesson 2", 2]);
-  assertEquals([model.drawer.value, model.tab.value, lessons.attempt.value], [
-    undefined,
-    "nodes",
-    1,
-  ]);
-  assertEquals([
-    guess.value,
-    doneMs.value,
-    lessons.repeated.value,
-    isRepeating.value,
-  ], [undefined, undefined, 0, false]);
+  assertEquals(
+    [
+      frame.value?.nowMs,
+      model.speed.value,
+      files.file.value.name,
+      page.history.length,
+    ],
+    [1500, 1, "Lesson 2", 2],
+  );
+  assertEquals(
+    [model.drawer.value, model.tab.value, lessons.attempt.value],
+    [undefined, "nodes", 1],
+  );
+  assertEquals(
+    [guess.value, doneMs.value, lessons.repeated.value, isRepeating.value],
+    [undefined, undefined, 0, false],
+  );
   await lessons.beginLesson(election);
   assertEquals(files.file.value.id, "own lin-kv");
 });
@@ -76,11 +76,10 @@ Deno.test("lesson: it is done only after a guess, and then pauses and is remembe
   guess.value = 0;
   assertEquals(doneMs.value, undefined);
   await playTo(page, 1010);
-  assertEquals([
-    doneMs.value,
-    playing.value,
-    page.localStorage.getItem("gyre lessons"),
-  ], [1010, false, '["leak"]']);
+  assertEquals(
+    [doneMs.value, playing.value, page.localStorage.getItem("gyre lessons")],
+    [1010, false, '["leak"]'],
+  );
   await run.seek({ atMs: 2000 });
   assertEquals(doneMs.value, 1010);
 });
@@ -113,10 +112,13 @@ Deno.test("lesson: a replay starts 2 s of real time before the action or the ans
 });
 
 for (
-  const [task, fixedMs] of [[["Play"], 1100], [["Then ", {
-    text: "Act",
-    act: () => CRASH,
-  }], 700]] as const
+  const [task, fixedMs] of [
+    [["Play"], 1100],
+    [["Then ", {
+      text: "Act",
+      act: () => CRASH,
+    }], 700],
+  ] as const
 ) {
   Deno.test(`lesson: better code pauses after the ${task.length > 1 ? "action" : "answer"}, and says what has changed`, async () => {
     await using page = await FakePage.at(600, { ...OWN, source: "// better" });
@@ -127,11 +129,10 @@ for (
     await playTo(page, fixedMs - 1);
     assertEquals([playing.value, isRepeating.value], [true, true]);
     await playTo(page, fixedMs);
-    assertEquals([playing.value, isRepeating.value, notice.value], [
-      false,
-      false,
-      { tone: "good", text: "Fixed" },
-    ]);
+    assertEquals(
+      [playing.value, isRepeating.value, notice.value],
+      [false, false, { tone: "good", text: "Fixed" }],
+    );
   });
 }
 
@@ -153,9 +154,10 @@ Deno.test("lesson: a leak is marked once it is done, closed or edited, like the 
 
 Deno.test("lesson: once it is closed, its better code isn't searched for the mistake", async () => {
   await using page = new FakePage();
-  page.frame.nodes = sampleNodes({ shown: "12 + 10 = 22" }, {
-    shown: "12 + 2 = 14",
-  });
+  page.frame.nodes = sampleNodes(
+    { shown: "12 + 10 = 22" },
+    { shown: "12 + 2 = 14" },
+  );
   await run.begin(lostUpdates.run);
   assertEquals(lessons.hasMistake.value, true);
   await run.begin({ ...lostUpdates.run, source: lostUpdates.better! });
@@ -186,19 +188,19 @@ Deno.test("Raft demo: it asks to crash the first leader, and then says what foll
   assertEquals(raftDemo.raftSituation.value, undefined);
   page.frame.nodes = sampleNodes({ state: "down" }, {}, {});
   await changes.intervene(CRASH);
-  assertEquals([raftDemo.raftSituation.value?.step, raftDemo.isStuck.value], [
-    "election",
-    false,
-  ]);
+  assertEquals(
+    [raftDemo.raftSituation.value?.step, raftDemo.isStuck.value],
+    ["election", false],
+  );
   raftDemo.closedFor.value = model.recipe.value;
   assertEquals(raftDemo.raftSituation.value, undefined);
   // Without the user's help, nothing would happen any more.
   page.frame.nodes = sampleNodes({ state: "down" }, { state: "down" }, {});
   await run.step();
-  assertEquals([raftDemo.raftSituation.value?.step, raftDemo.isStuck.value], [
-    "stopped",
-    true,
-  ]);
+  assertEquals(
+    [raftDemo.raftSituation.value?.step, raftDemo.isStuck.value],
+    ["stopped", true],
+  );
 });
 
 Deno.test("Raft demo: another seed, size, workload or code is no longer the demo", async () => {
@@ -216,8 +218,8 @@ Deno.test("Raft demo: another seed, size, workload or code is no longer the demo
       name,
     );
   }
-  assertEquals([isRaftDemo({ workload: "echo" }), isRaftDemo({ source: "" })], [
-    false,
-    false,
-  ]);
+  assertEquals(
+    [isRaftDemo({ workload: "echo" }), isRaftDemo({ source: "" })],
+    [false, false],
+  );
 });

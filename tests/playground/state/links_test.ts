@@ -54,10 +54,10 @@ Deno.test("link: each part of the view has its released place and number", () =>
     ] as const
   ) {
     const view = { ...plain, ...fields };
-    assertEquals([
-      linkView.formatLinkView(view),
-      linkView.parseLinkView(`#run${text}`),
-    ], [text, view]);
+    assertEquals(
+      [linkView.formatLinkView(view), linkView.parseLinkView(`#run${text}`)],
+      [text, view],
+    );
   }
   assertEquals(
     [0, 1.23456].map((atMs) => linkView.formatLinkView({ ...plain, atMs })),
@@ -123,19 +123,21 @@ Deno.test("open: without a link, the reaper plays, unless the user prefers reduc
   page.location.hash = "#";
   await open.openPage();
   assertEquals([model.recipe.value, speed.value], [leak.run, leak.speed]);
-  assertEquals([playing.value, lesson.value, notice.value], [
-    true,
-    undefined,
-    undefined,
-  ]);
+  assertEquals(
+    [playing.value, lesson.value, notice.value],
+    [true, undefined, undefined],
+  );
   page.location.hash = "#nonsense";
   page.media.add("(prefers-reduced-motion: reduce)");
   await open.openPage();
-  assertEquals([
-    playing.value,
-    notice.value?.tone,
-    notice.value?.text.endsWith(". This is another run."),
-  ], [false, "bad", true]);
+  assertEquals(
+    [
+      playing.value,
+      notice.value?.tone,
+      notice.value?.text.endsWith(". This is another run."),
+    ],
+    [false, "bad", true],
+  );
 });
 
 Deno.test("open: the start page leaves the user's saved code in the editor", async () => {
@@ -181,12 +183,10 @@ Deno.test("open: a link with a time shows that view, paused", async () => {
     { atMs: 70, step: 33 },
     undefined,
   ]]);
-  assertEquals([
-    speed.value,
-    tab.value,
-    model.diagramClients.value,
-    playing.value,
-  ], [2, "messages", true, false]);
+  assertEquals(
+    [speed.value, tab.value, model.diagramClients.value, playing.value],
+    [2, "messages", true, false],
+  );
 });
 
 Deno.test("open: a link to the start stays paused there, also in its released form", async () => {
@@ -205,11 +205,10 @@ Deno.test("open: a link to the start stays paused there, also in its released fo
 
 Deno.test("open: a link without a time goes to its violation, or else plays at a speed for its length", async () => {
   for (
-    const [durationMs, broken, expected] of [[10_000, [], [true, 0.1]], [
-      10_001,
-      [sampleBroken(0)],
-      [false, 0.25],
-    ]] as const
+    const [durationMs, broken, expected] of [
+      [10_000, [], [true, 0.1]],
+      [10_001, [sampleBroken(0)], [false, 0.25]],
+    ] as const
   ) {
     await using page = new FakePage();
     page.frame.broken = broken;
@@ -231,11 +230,10 @@ Deno.test("open: a lesson's run opens the lesson and its code, unless the link s
         interventions: [{ kind: "crash", node: "n0", atMs: 1 }],
       },
     }, view);
-    assertEquals([lesson.value, speed.value, files.file.value.name], [
-      expected,
-      1,
-      "Lesson 2",
-    ]);
+    assertEquals(
+      [lesson.value, speed.value, files.file.value.name],
+      [expected, 1, "Lesson 2"],
+    );
     assertEquals([page.takeCalls("survey"), playing.value], [[], false]);
   }
 });
@@ -270,15 +268,14 @@ Deno.test("open: a link to a violation shows it, or shortly before it its reply,
       return survey(forMs);
     };
     await openAt(page, ECHO, `@${atMs}..1..2..4`);
-    assertEquals([frame.value?.nowMs, Object(model.selected.value).m], [
-      nowMs,
-      m,
-    ]);
-    assertEquals([notice.value?.text, tab.value, page.takeCalls("survey")], [
-      "Wrong at 5000",
-      "diagram",
-      [["survey", 20_000]],
-    ]);
+    assertEquals(
+      [frame.value?.nowMs, Object(model.selected.value).m],
+      [nowMs, m],
+    );
+    assertEquals(
+      [notice.value?.text, tab.value, page.takeCalls("survey")],
+      ["Wrong at 5000", "diagram", [["survey", 20_000]]],
+    );
   }
 });
 
@@ -306,12 +303,10 @@ Deno.test("open: a reload restores the lesson, the file and the panel, and goes 
   };
   page.history.state = view;
   await openAt(page, OWN, "@70..1");
-  assertEquals([
-    lesson.value,
-    lessons.guess.value,
-    files.runState.value,
-    playing.value,
-  ], [leak, 2, "changed", true]);
+  assertEquals(
+    [lesson.value, lessons.guess.value, files.runState.value, playing.value],
+    [leak, 2, "changed", true],
+  );
   assertEquals(page.history.state, view);
   tab.value = "code";
   assertEquals(page.history.state, { ...view, panel: "code" });
@@ -337,10 +332,10 @@ Deno.test("open: a link without a time or a violation stays paused if the user p
   await using page = new FakePage();
   page.media.add("(prefers-reduced-motion: reduce)");
   await openAt(page, ECHO);
-  assertEquals([page.takeCalls("load")[0]![2], playing.value], [
-    { step: 0 },
-    false,
-  ]);
+  assertEquals(
+    [page.takeCalls("load")[0]![2], playing.value],
+    [{ step: 0 }, false],
+  );
 });
 
 Deno.test("open: the page says that it looks for a link's violation, and ignores earlier ones", async () => {

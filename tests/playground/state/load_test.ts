@@ -48,24 +48,26 @@ Deno.test("begin: a new run forgets all about the last one, and keeps its interv
   for (const signal of [violations, undoStack, interventions]) {
     assertEquals(signal.value, []);
   }
-  assertEquals([
-    playing.value,
-    filter.value,
-    tab.value,
-    busy.value,
-    soughtMs.value,
-    model.isOff.value,
-  ], [false, "", "nodes", true, 20, false]);
+  assertEquals(
+    [
+      playing.value,
+      filter.value,
+      tab.value,
+      busy.value,
+      soughtMs.value,
+      model.isOff.value,
+    ],
+    [false, "", "nodes", true, 20, false],
+  );
   await loading;
   assertEquals(
     [model.recipe.value, model.settings.value, interventions.value],
     [ECHO, ECHO, [CRASH]],
   );
-  assertEquals([busy.value, soughtMs.value, model.reachedMs.value], [
-    false,
-    undefined,
-    20,
-  ]);
+  assertEquals(
+    [busy.value, soughtMs.value, model.reachedMs.value],
+    [false, undefined, 20],
+  );
   assertEquals(page.takeCalls(), [["load", changed, { atMs: 20 }, undefined]]);
   assertEquals(page.location.hash.split("@")[1], "20..0.1");
 });
@@ -121,10 +123,13 @@ Deno.test("failure: an error in the code has its line, and keeps the interventio
     ...OWN,
     options: { ...OWN.options, interventions: [CRASH] },
   });
-  assertEquals([codeError.value, notice.value], [failure, {
-    tone: "bad",
-    text: "Line 3: Oops",
-  }]);
+  assertEquals(
+    [codeError.value, notice.value],
+    [failure, {
+      tone: "bad",
+      text: "Line 3: Oops",
+    }],
+  );
   assertEquals([model.interventions.value, model.isOff.value], [[CRASH], true]);
   page.takeCalls();
   await Promise.all([run.step(), run.seek({ atMs: 1 }), run.togglePlay()]);
@@ -136,18 +141,22 @@ Deno.test("failure: a syntax error has a line, whether the editor or only the br
   await run.begin({ ...OWN, source: "\nconst = 1;" });
   assertEquals([codeError.value?.line, page.takeCalls()], [2, []]);
   for (
-    const [failure, line] of [[{ message: "SyntaxError: x" }, 2], [{
-      message: "SyntaxError: x",
-      line: 7,
-      column: 1,
-    }, 7], [{ message: "TypeError: x" }, undefined]] as const
+    const [failure, line] of [
+      [{ message: "SyntaxError: x" }, 2],
+      [{
+        message: "SyntaxError: x",
+        line: 7,
+        column: 1,
+      }, 7],
+      [{ message: "TypeError: x" }, undefined],
+    ] as const
   ) {
     page.session.load = failWith(failure);
     await run.begin({ ...OWN, source: "f();\na.b.;" });
-    assertEquals([codeError.value?.message, codeError.value?.line], [
-      failure.message,
-      line,
-    ]);
+    assertEquals(
+      [codeError.value?.message, codeError.value?.line],
+      [failure.message, line],
+    );
   }
 });
 
@@ -166,13 +175,16 @@ Deno.test("failure: a run that gets stuck returns to its last step in a new work
   page.wait(5000);
   await stepping;
   const text = "The run got stuck after 40 ms. Is there an endless loop?";
-  assertEquals([codeError.value, notice.value], [{ message: text }, {
-    tone: "bad",
-    text,
-  }]);
-  assertEquals([page.takeCalls("load")[0]![2], page.workers.length], [{
-    step: 40,
-  }, 2]);
+  assertEquals(
+    [codeError.value, notice.value],
+    [{ message: text }, { tone: "bad", text }],
+  );
+  assertEquals(
+    [page.takeCalls("load")[0]![2], page.workers.length],
+    [{
+      step: 40,
+    }, 2],
+  );
 });
 
 Deno.test("failure: code that gets stuck while it loads isn't tried again", async () => {
@@ -182,10 +194,10 @@ Deno.test("failure: code that gets stuck while it loads isn't tried again", asyn
   await page.settle();
   page.wait(5000);
   await loading;
-  assertEquals([notice.value?.text, page.takeCalls().length], [
-    "The code doesn't end. Is there an endless loop?",
-    1,
-  ]);
+  assertEquals(
+    [notice.value?.text, page.takeCalls().length],
+    ["The code doesn't end. Is there an endless loop?", 1],
+  );
 });
 
 Deno.test("failure: a worker that doesn't start is not blamed on the code", async () => {
@@ -195,10 +207,13 @@ Deno.test("failure: a worker that doesn't start is not blamed on the code", asyn
   await page.settle();
   page.wait(20_000);
   await loading;
-  assertEquals([codeError.value, notice.value], [undefined, {
-    tone: "bad",
-    text: START_TIMEOUT,
-  }]);
+  assertEquals(
+    [codeError.value, notice.value],
+    [undefined, {
+      tone: "bad",
+      text: START_TIMEOUT,
+    }],
+  );
 });
 
 Deno.test("failure: if a new worker doesn't start, the run on the page returns to its step in another", async () => {
@@ -209,10 +224,10 @@ Deno.test("failure: if a new worker doesn't start, the run on the page returns t
   await page.settle();
   page.wait(20_000);
   await stepping;
-  assertEquals([codeError.value, notice.value?.text], [
-    undefined,
-    START_TIMEOUT,
-  ]);
+  assertEquals(
+    [codeError.value, notice.value?.text],
+    [undefined, START_TIMEOUT],
+  );
   assertEquals(page.takeCalls("load")[0]![2], { step: 40 });
 });
 
@@ -290,11 +305,10 @@ Deno.test("panels: their failure pauses the run, and isn't repeated", async () =
   playing.value = true;
   await Promise.all([run.refreshPanels(), run.refreshPanels()]);
   await page.settle();
-  assertEquals([
-    notice.value?.text,
-    playing.value,
-    page.takeCalls("panels").length,
-  ], ["No", false, 1]);
+  assertEquals(
+    [notice.value?.text, playing.value, page.takeCalls("panels").length],
+    ["No", false, 1],
+  );
 });
 
 Deno.test("panels: an error in the code takes a playing run back to its time, once in each run", async () => {
@@ -327,11 +341,11 @@ Deno.test("panels: a wrong answer takes the run back to it, and says so meanwhil
   } as const;
   page.panels = {
     breaks: true,
-    verdicts: [{ ...verdict, isOwn: false, said: "a" }, {
-      ...verdict,
-      outcome: "holds",
-      said: "b",
-    }, { ...verdict, said: "c" }],
+    verdicts: [
+      { ...verdict, isOwn: false, said: "a" },
+      { ...verdict, outcome: "holds", said: "b" },
+      { ...verdict, said: "c" },
+    ],
   };
   page.breakMs = 300;
   const { goToBreak } = page.session;
@@ -368,10 +382,10 @@ Deno.test("panels: an error in the code explains a wrong answer, so its notice s
   page.panels = { breaks: true, codeError: { message: "Oops" } };
   page.frame.broken = [sampleBroken(0)];
   await run.refreshPanels();
-  assertEquals([notice.value?.text, codeError.value?.message], [
-    "Oops",
-    "Oops",
-  ]);
+  assertEquals(
+    [notice.value?.text, codeError.value?.message],
+    ["Oops", "Oops"],
+  );
 });
 
 Deno.test("panels: a paused page lets the worker prepare, and then updates them", async () => {

@@ -27,11 +27,10 @@ Deno.test("play: a run advances by the elapsed time times the speed, but only wh
   await run.togglePlay();
   await page.tick(30);
   assertEquals(page.takeCalls(), [["advance", 60], ["advance", 120]]);
-  assertEquals([playing.value, textFrame.value?.nowMs, model.reachedMs.value], [
-    false,
-    120,
-    120,
-  ]);
+  assertEquals(
+    [playing.value, textFrame.value?.nowMs, model.reachedMs.value],
+    [false, 120, 120],
+  );
 });
 
 Deno.test("play: the worker is called every 25 ms, and the picture moves in between", async () => {
@@ -46,10 +45,10 @@ Deno.test("play: at full speed, each animation frame calls the worker, and the p
   await using page = await playAt(Infinity);
   await page.tick(1);
   await page.tick(1);
-  assertEquals(page.takeCalls(), [["advance", Infinity], [
-    "advance",
-    Infinity,
-  ]]);
+  assertEquals(page.takeCalls(), [
+    ["advance", Infinity],
+    ["advance", Infinity],
+  ]);
   assertEquals(shownMs.value, 1000);
 });
 
@@ -151,11 +150,10 @@ Deno.test("play: the end pauses the run, and playing again makes it 30 s longer"
   });
   page.frame.ended = false;
   await run.togglePlay();
-  assertEquals([
-    playing.value,
-    frame.value?.nowMs,
-    model.recipe.value.options.durationMs,
-  ], [true, 30, 30_030]);
+  assertEquals(
+    [playing.value, frame.value?.nowMs, model.recipe.value.options.durationMs],
+    [true, 30, 30_030],
+  );
 });
 
 Deno.test("play: the end is no pass after a leak, a doubt or an error in the code, and names a change that was left out", async () => {
@@ -192,23 +190,20 @@ Deno.test("play: the end is no pass after a leak, a doubt or an error in the cod
 
 Deno.test("play: a run doesn't continue if an error has ended it early, or was found at its end", async () => {
   for (
-    const [atMs, nowMs, text] of [[
-      50,
-      19_999,
-      "This error ends the run. Wrong at 50",
-    ], [20_000, 20_000, "Finished. Wrong at 20000"]] as const
+    const [atMs, nowMs, text] of [
+      [50, 19_999, "This error ends the run. Wrong at 50"],
+      [20_000, 20_000, "Finished. Wrong at 20000"],
+    ] as const
   ) {
     await using page = await FakePage.at(0);
     page.frame = { ended: true, broken: [sampleBroken(atMs)] };
     await run.seek({ atMs: nowMs });
     page.takeCalls();
     await run.togglePlay();
-    assertEquals([
-      playing.value,
-      notice.value?.text,
-      notice.value?.tone,
-      page.takeCalls(),
-    ], [false, text, "bad", []]);
+    assertEquals(
+      [playing.value, notice.value?.text, notice.value?.tone, page.takeCalls()],
+      [false, text, "bad", []],
+    );
   }
 });
 
@@ -226,11 +221,10 @@ Deno.test("play: a longer run passes a known violation first, so that it doesn't
     "goToBreak",
     "seek",
   ]);
-  assertEquals([calls[1]![2], frame.value?.nowMs, playing.value], [
-    { atMs: 50 },
-    25_000,
-    true,
-  ]);
+  assertEquals(
+    [calls[1]![2], frame.value?.nowMs, playing.value],
+    [{ atMs: 50 }, 25_000, true],
+  );
 });
 
 Deno.test("play: running to the end restores the speed, unless the user has chosen another", async () => {
@@ -279,11 +273,10 @@ Deno.test("step: without a run, no move reaches the worker", async () => {
       () => run.seek({ atMs: 5 }),
     ]
   ) await move();
-  assertEquals([page.takeCalls(), playing.value, notice.value?.text], [
-    [],
-    false,
-    "No",
-  ]);
+  assertEquals(
+    [page.takeCalls(), playing.value, notice.value?.text],
+    [[], false, "No"],
+  );
 });
 
 Deno.test("play: only a run that was playing goes on after a hold, unless the user has moved it", async () => {
@@ -313,10 +306,12 @@ Deno.test("step: only Gyre's Raft goes from decision to decision", async () => {
       const move of [run.step, run.stepToDecision, run.back, run.backToDecision]
     ) await move();
     const isRaft = linked === RAFT_DEMO;
-    assertEquals(page.takeCalls(), [["step", false], ["step", isRaft], [
-      "back",
-      false,
-    ], ["back", isRaft]]);
+    assertEquals(page.takeCalls(), [
+      ["step", false],
+      ["step", isRaft],
+      ["back", false],
+      ["back", isRaft],
+    ]);
   }
 });
 
@@ -360,24 +355,30 @@ Deno.test("seek: a later call replaces a waiting one, and a step back waits for 
   assertEquals(model.soughtMs.value, 300);
   first.resolve(undefined);
   await Promise.all(moves);
-  assertEquals(page.takeCalls(), [["seek", { atMs: 100 }], ["seek", {
-    atMs: 300,
-  }], ["back", false]]);
-  assertEquals([
-    frame.value?.nowMs,
-    model.soughtMs.value,
-    model.reachedMs.value,
-  ], [299, undefined, 300]);
+  assertEquals(page.takeCalls(), [
+    ["seek", { atMs: 100 }],
+    ["seek", {
+      atMs: 300,
+    }],
+    ["back", false],
+  ]);
+  assertEquals(
+    [frame.value?.nowMs, model.soughtMs.value, model.reachedMs.value],
+    [299, undefined, 300],
+  );
 });
 
 Deno.test("hash: it pauses the run, and a failure becomes a notice", async () => {
   await using page = await playAt(1);
   assertEquals([await run.computeRunHash(), playing.value], ["abc", false]);
   page.session.hash = failWith({ message: "No" });
-  assertEquals([await run.computeRunHash(), notice.value], [undefined, {
-    tone: "bad",
-    text: "No",
-  }]);
+  assertEquals(
+    [await run.computeRunHash(), notice.value],
+    [undefined, {
+      tone: "bad",
+      text: "No",
+    }],
+  );
 });
 
 Deno.test("play: the panels still update after an update has failed for a bug in the page", async () => {

@@ -18,11 +18,10 @@ Deno.test("remote: each call gets the result or the error with its id, and then 
   const first = remote.call("message", 7);
   const second = remote.call("hash");
   const worker = browser.workers[0]!;
-  assertEquals(worker.received, [{ id: 0, name: "message", args: [7] }, {
-    id: 1,
-    name: "hash",
-    args: [],
-  }]);
+  assertEquals(worker.received, [
+    { id: 0, name: "message", args: [7] },
+    { id: 1, name: "hash", args: [] },
+  ]);
   worker.onmessage({ data: { id: 1, result: "abc" } });
   assertEquals([await second, browser.timerCount], ["abc", 1]);
   worker.onmessage({ data: { id: 0, error: { message: "No" } } });
@@ -43,11 +42,10 @@ Deno.test("remote: a worker may be silent for 20 s at its start, and later for 5
     browser.wait(limitMs - 100);
     assertEquals(worker.isTerminated, false);
     browser.wait(100);
-    assertEquals([worker.isTerminated, browser.timerCount, remote.isBusy], [
-      true,
-      0,
-      false,
-    ]);
+    assertEquals(
+      [worker.isTerminated, browser.timerCount, remote.isBusy],
+      [true, 0, false],
+    );
     const error = limitMs === 5000
       ? await assertRejects(() => call, StuckError, "has not paused")
       : await assertRejects(() => call, StartTimeoutError, "within 20 s");
@@ -118,7 +116,10 @@ Deno.test("painter: it sends only what has changed, and is behind with two unpai
   ]);
   worker.onerror({ message: "No", preventDefault() {} });
   painter.end();
-  assertEquals([errors, worker.isTerminated], [[
-    "The network can't be painted: No",
-  ], true]);
+  assertEquals(
+    [errors, worker.isTerminated],
+    [[
+      "The network can't be painted: No",
+    ], true],
+  );
 });

@@ -190,12 +190,10 @@ Deno.test("setup: a run of the user's unwritten file opens the editor", async ()
   using _random = replaced(Math, { random: () => 0.5 });
   await page.click("Start with another seed");
   const { source, options: { seed, clients } } = page.takeLoaded();
-  assertEquals([
-    source === files.file.value.code,
-    seed,
-    clients,
-    model.tab.value,
-  ], [true, 500000, undefined, "code"]);
+  assertEquals(
+    [source === files.file.value.code, seed, clients, model.tab.value],
+    [true, 500000, undefined, "code"],
+  );
 });
 
 Deno.test("setup: another seed starts no run beyond the limits of the fields", async () => {
@@ -224,9 +222,15 @@ Deno.test("player: the buttons are enabled where they can do something", async (
   await page.click("To the start");
   await page.enter("Time in the run", "10");
   await page.enter("Speed", "2");
-  assertEquals([page.takeCalls("seek"), model.speed.value], [[["seek", {
-    step: 0,
-  }], ["seek", { atMs: 100 }]], 2]);
+  assertEquals(
+    [page.takeCalls("seek"), model.speed.value],
+    [[
+      ["seek", {
+        step: 0,
+      }],
+      ["seek", { atMs: 100 }],
+    ], 2],
+  );
   model.soughtMs.value = 5;
   model.frame.value = undefined;
   await page.update();
@@ -256,45 +260,50 @@ Deno.test("time line: marks changes, the faults so far and the first violation",
     frame: { endMs: 10_000 },
     panels: { faults },
   });
-  model.interventions.value = [{ kind: "crash", node: "n0", atMs: 100 }, {
-    kind: "crash",
-    node: "n1",
-    atMs: 100,
-  }];
+  model.interventions.value = [
+    { kind: "crash", node: "n0", atMs: 100 },
+    { kind: "crash", node: "n1", atMs: 100 },
+  ];
   model.violations.value = [sampleBroken(2500), sampleBroken(3000)];
   await page.update();
-  assertEquals([
-    page.lines(".scale small"),
-    page.attributes(".scale small", "style"),
-  ], [["1 s", "5 s", "10 s"], ["left: 31.6%;", "left: 70.7%;", "left: 100%;"]]);
-  assertEquals([
-    page.attributes(".marks span", "title"),
-    page.attributes(".marks span", "style"),
-  ], [[
-    "crash n0 at 100 ms",
-    "crash n1 at 100 ms",
-    "loss from 1000 ms to 4000 ms",
-    "pause from 1100 ms to 1200 ms",
-    "the violation: Wrong at 2500",
-    "crash from 9000 ms",
-  ], [
-    "left: 10%; right: 90%;",
-    "left: 10%; right: 90%;",
-    "left: 31.6%; right: 36.7%;",
-    "left: 33.1%; right: 65.3%;",
-    "left: 50%; right: 50%;",
-    "left: 94.8%; right: 2.0%;",
-  ]]);
-  assertEquals([
-    page.lines(".marks small"),
-    page.attributes(".marks small", "style"),
-  ], [["loss, pause", "crash"], ["left: 31.6%;", "left: 94.8%;"]]);
+  assertEquals(
+    [page.lines(".scale small"), page.attributes(".scale small", "style")],
+    [["1 s", "5 s", "10 s"], ["left: 31.6%;", "left: 70.7%;", "left: 100%;"]],
+  );
+  assertEquals(
+    [
+      page.attributes(".marks span", "title"),
+      page.attributes(".marks span", "style"),
+    ],
+    [[
+      "crash n0 at 100 ms",
+      "crash n1 at 100 ms",
+      "loss from 1000 ms to 4000 ms",
+      "pause from 1100 ms to 1200 ms",
+      "the violation: Wrong at 2500",
+      "crash from 9000 ms",
+    ], [
+      "left: 10%; right: 90%;",
+      "left: 10%; right: 90%;",
+      "left: 31.6%; right: 36.7%;",
+      "left: 33.1%; right: 65.3%;",
+      "left: 50%; right: 50%;",
+      "left: 94.8%; right: 2.0%;",
+    ]],
+  );
+  assertEquals(
+    [page.lines(".marks small"), page.attributes(".marks small", "style")],
+    [["loss, pause", "crash"], ["left: 31.6%;", "left: 94.8%;"]],
+  );
   assertEquals(page.lines(".marks button").length, 5);
   await page.click("Go to loss from 1000 ms to 4000 ms");
   await page.click("Go to crash n1 at 100 ms");
-  assertEquals(page.takeCalls("seek"), [["seek", { atMs: 1000 }], ["seek", {
-    atMs: 100,
-  }]]);
+  assertEquals(page.takeCalls("seek"), [
+    ["seek", { atMs: 1000 }],
+    ["seek", {
+      atMs: 100,
+    }],
+  ]);
 });
 
 Deno.test("code: runs and tests the file, and shows its errors", async () => {
@@ -318,17 +327,16 @@ Deno.test("code: runs and tests the file, and shows its errors", async () => {
   await page.enter("File", "new g-set");
   await page.click("Run");
   const { workload, source } = page.takeLoaded();
-  assertEquals([
-    workload,
-    source === files.file.value.code,
-    page.text(".state"),
-  ], ["g-set", true, "running"]);
+  assertEquals(
+    [workload, source === files.file.value.code, page.text(".state")],
+    ["g-set", true, "running"],
+  );
   await page.click("Pause");
   assertEquals(page.text(".state"), "paused");
-  model.interventions.value = [{ kind: "drop", message: 1 }, {
-    kind: "crash",
-    node: "n0",
-  }];
+  model.interventions.value = [
+    { kind: "drop", message: 1 },
+    { kind: "crash", node: "n0" },
+  ];
   await page.click("Test");
   assertEquals(
     [page.takeLoaded().options.interventions, model.speed.value],
@@ -499,10 +507,10 @@ Deno.test("setup: it offers each of the user's files once, and starts with the o
   await page.render(SetupDrawer);
   const choice = page.find<HTMLSelectElement>(".double:nth-child(2) select");
   await page.enter("Workload", "g-set");
-  assertEquals([choice.value, [...choice.options].map(({ value }) => value)], [
-    "own echo",
-    ["", "own echo", "own g-set"],
-  ]);
+  assertEquals(
+    [choice.value, [...choice.options].map(({ value }) => value)],
+    ["own echo", ["", "own echo", "own g-set"]],
+  );
   const { length } = page.history;
   await page.click("Start");
   assertEquals(
@@ -527,10 +535,12 @@ Deno.test("player: each button makes its move, and has an icon of its own", asyn
   ) {
     await page.click(name);
   }
-  assertEquals(page.takeCalls(), [["step", false], ["back", false], [
-    "step",
-    true,
-  ], ["back", true]]);
+  assertEquals(page.takeCalls(), [
+    ["step", false],
+    ["back", false],
+    ["step", true],
+    ["back", true],
+  ]);
   const icons = page.attributes("path", "d");
   await page.click("Play");
   icons.push(...page.attributes(".play path", "d"));
@@ -553,11 +563,10 @@ Deno.test("time line: the slider follows the square root of the time, and ticks 
     frame: { endMs: 900 },
   });
   const slider = page.find("[type=range]");
-  assertEquals([slider.value, slider.max, slider.disabled], [
-    "10",
-    "30",
-    false,
-  ]);
+  assertEquals(
+    [slider.value, slider.max, slider.disabled],
+    ["10", "30", false],
+  );
   assertEquals(page.lines(".scale small"), ["900 ms"]);
   model.soughtMs.value = 400;
   await page.update();
@@ -579,10 +588,10 @@ Deno.test("time line: each kind of mark has its style, and that of a violation l
     "violation",
   ]);
   await page.click("Go to the violation: Wrong at 2500");
-  assertEquals([model.frame.value?.nowMs, model.notice.value?.violation], [
-    2500,
-    2500,
-  ]);
+  assertEquals(
+    [model.frame.value?.nowMs, model.notice.value?.violation],
+    [2500, 2500],
+  );
 });
 
 Deno.test("time line: a mark's button reaches at most halfway to its neighbours", () => {
@@ -705,10 +714,10 @@ Deno.test("run: code that can't be loaded doesn't play", async () => {
   page.session.load = failWith({ message: "Oops", line: 1 });
   for (const start of [playCode, testCode]) {
     await start();
-    assertEquals([model.playing.value, model.codeError.value?.message], [
-      false,
-      "Oops",
-    ]);
+    assertEquals(
+      [model.playing.value, model.codeError.value?.message],
+      [false, "Oops"],
+    );
   }
 });
 

@@ -39,10 +39,10 @@ Deno.test("guide: starts with the open workload's requests, and has each workloa
     '<h1>Requests to answer</h1><details open><summary>g-set</summary><dl><div><dt><code>{ type: "add", element: 7 }</code></dt><dd>Add the element to the set, on all nodes. Reply: <code>{}</code></dd></div>',
   ));
   assert(guide.includes("{ value: [7, 8] }"));
-  assertEquals([
-    guide.split("<summary>g-set<").length,
-    guide.split("<details").length,
-  ], [2, 12]);
+  assertEquals(
+    [guide.split("<summary>g-set<").length, guide.split("<details").length],
+    [2, 12],
+  );
   assertEquals(
     [guide, guideFor("echo")].map((html) => html.includes("have gaps")),
     [true, false],

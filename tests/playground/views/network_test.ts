@@ -126,23 +126,24 @@ Deno.test("network: boxes show what clients wait for, and what a store holds", a
       stored: { store: "lin-kv", key: "k", value: 4 },
     },
   });
-  const boxes =
-    () => [page.lines("span.thing"), page.attributes("span.thing", "class")];
-  assertEquals(boxes(), [[
-    "client c1 waits for n1, which has restarted",
-    "lin-kv | k = 4",
-  ], ["thing client waits", "thing service"]]);
+  const boxes = () => [
+    page.lines("span.thing"),
+    page.attributes("span.thing", "class"),
+  ];
+  assertEquals(boxes(), [
+    ["client c1 waits for n1, which has restarted", "lin-kv | k = 4"],
+    ["thing client waits", "thing service"],
+  ]);
   await page.show({
     clients: ["c1", "c2", "c3"],
     services: [],
     unanswered: ["c3"],
     waitingClients: [waiting("c1", 100), waiting("c2", 101)],
   });
-  assertEquals(boxes(), [["c1", "c2", "c3✗"], [
-    "thing client waits",
-    "thing client",
-    "thing client silent",
-  ]]);
+  assertEquals(boxes(), [
+    ["c1", "c2", "c3✗"],
+    ["thing client waits", "thing client", "thing client silent"],
+  ]);
   assertEquals(page.lines(".legend"), [
     "message",
     "reply",
@@ -157,10 +158,13 @@ Deno.test("network: boxes show what clients wait for, and what a store holds", a
     { kind: "send", src: "c8", dest: "n0", body: { type: "x" } },
   ];
   await page.update();
-  assertEquals([page.lines(".waits.thing"), stage.things.value.homes], [[
-    "c1",
-    "c2 waits for n1",
-  ], { c9: "n2", c8: "n0" }]);
+  assertEquals(
+    [page.lines(".waits.thing"), stage.things.value.homes],
+    [[
+      "c1",
+      "c2 waits for n1",
+    ], { c9: "n2", c8: "n0" }],
+  );
 });
 
 Deno.test("legend: explains the pile once a node has had one", async () => {
@@ -179,15 +183,18 @@ Deno.test("legend: explains only what the run has shown", async () => {
   const legend = () => page.lines(".legend").join("; ");
   assertEquals(legend(), "message; reply");
   const nodeTypes = ["cas", "b", "c", "d", "e", "f"];
-  await page.show({
-    nodes: sampleNodes(
-      { counts: { ...countsOf(undefined), replied: 1 } },
-      {},
-      {},
-    ),
-    flying: [{ ...FLYING[0]!, error: "failed" }],
-    cuts: cutsBetween("n0", "n1"),
-  }, { nodeTypes, types: nodeTypes, hasLosses: true });
+  await page.show(
+    {
+      nodes: sampleNodes(
+        { counts: { ...countsOf(undefined), replied: 1 } },
+        {},
+        {},
+      ),
+      flying: [{ ...FLYING[0]!, error: "failed" }],
+      cuts: cutsBetween("n0", "n1"),
+    },
+    { nodeTypes, types: nodeTypes, hasLosses: true },
+  );
   assertEquals(
     legend(),
     "cas (compare and set); b; c; d; e; reply; error; ✕ lost; will be lost; ┃ cut line: a partition between two nodes; request waiting; answered; timed out",
@@ -207,19 +214,24 @@ Deno.test("legend: explains only what the run has shown", async () => {
     legend(),
     "message; reply; error; ✕ lost; will be lost; ┆ partition: clients and seq-kv still reach all nodes; one colour per term; time until an election; wants to lead",
   );
-  await page.show({ cuts: [], nodes: sampleNodes({ timers: [timer] }) }, {
-    nodeTypes: ["b"],
-    hasLosses: false,
-  });
+  await page.show(
+    { cuts: [], nodes: sampleNodes({ timers: [timer] }) },
+    { nodeTypes: ["b"], hasLosses: false },
+  );
   assertEquals(legend(), "b; reply; error; timer");
   await page.show({
     nodes: sampleNodes({ timers: [{ ...timer, isRequest: true }] }),
   });
   await page.click("Dark colours");
-  assertEquals([legend(), page.attributes(".legend span", "style")], [
-    "b; reply; error; request waiting",
-    ["--of: #d2b263;", "--of: #98a2b3;", "--of: #ff7b72;", "--of: #91a7ff;"],
-  ]);
+  assertEquals(
+    [legend(), page.attributes(".legend span", "style")],
+    ["b; reply; error; request waiting", [
+      "--of: #d2b263;",
+      "--of: #98a2b3;",
+      "--of: #ff7b72;",
+      "--of: #91a7ff;",
+    ]],
+  );
 });
 
 Deno.test("menu: a node's entries follow its state and its group", async () => {
@@ -245,10 +257,11 @@ Deno.test("menu: a node's entries follow its state and its group", async () => {
   ]);
   const actions = [];
   for (
-    const [state, name] of [["down", "Restart"], ["paused", "Resume"], [
-      "slow",
-      "Full speed",
-    ]] as const
+    const [state, name] of [
+      ["down", "Restart"],
+      ["paused", "Resume"],
+      ["slow", "Full speed"],
+    ] as const
   ) {
     await page.show({ nodes: sampleNodes({}, { state }, {}) });
     actions.push(page.text(".menu"));
@@ -279,10 +292,10 @@ Deno.test("menu: a node's entries follow its state and its group", async () => {
     "n0 [Crash][Reconnect all][Move to group B][Cut off][Pause][Slow down][Cut the line to…][Send a request…]",
   );
   await page.click("Move to group B");
-  assertEquals(page.takeActions(), [{
-    kind: "partition",
-    groups: [["n0", "n1", "n2"]],
-  }, { kind: "partition", groups: [["n2"], ["n0", "n1"]] }]);
+  assertEquals(page.takeActions(), [
+    { kind: "partition", groups: [["n0", "n1", "n2"]] },
+    { kind: "partition", groups: [["n2"], ["n0", "n1"]] },
+  ]);
 });
 
 Deno.test("menu: a Raft follower can be made to time out first", async () => {
@@ -302,11 +315,10 @@ Deno.test("menu: a Raft follower can be made to time out first", async () => {
   await page.click("n2");
   assertEquals(page.text(".menu p"), "n2 follower");
   await page.click("Normal timeouts");
-  assertEquals(page.takeActions(), [{ kind: "clock", node: "n1", rate: 2 }, {
-    kind: "clock",
-    node: "n2",
-    rate: 1,
-  }]);
+  assertEquals(page.takeActions(), [
+    { kind: "clock", node: "n1", rate: 2 },
+    { kind: "clock", node: "n2", rate: 1 },
+  ]);
 });
 
 Deno.test("menu: a body gets spaces between its fields, but none inside its strings", () => {
@@ -384,23 +396,21 @@ Deno.test("menu: a link is cut or restored in one direction or both", async () =
     await page.fire("canvas", "click");
   };
   await open();
-  assertEquals([
-    page.text(".menu"),
-    page.attributes(".menu", "style"),
-    page.picture.link,
-  ], ["n0 – n1 [Cut][Restore n0 → n1][Cut n1 → n0]", [
-    "left: 396.7px; top: 220px;",
-  ], { kind: "link", src: "n0", dest: "n1" }]);
+  assertEquals(
+    [page.text(".menu"), page.attributes(".menu", "style"), page.picture.link],
+    ["n0 – n1 [Cut][Restore n0 → n1][Cut n1 → n0]", [
+      "left: 396.7px; top: 220px;",
+    ], { kind: "link", src: "n0", dest: "n1" }],
+  );
   for (const name of ["Cut", "Restore n0 → n1", "Cut n1 → n0"]) {
     await page.click(name, ".menu");
     await open();
   }
-  assertEquals(page.takeActions(), [{ kind: "cut", src: "n0", dest: "n1" }, {
-    kind: "mend",
-    src: "n0",
-    dest: "n1",
-    oneWay: true,
-  }, { kind: "cut", src: "n1", dest: "n0", oneWay: true }]);
+  assertEquals(page.takeActions(), [
+    { kind: "cut", src: "n0", dest: "n1" },
+    { kind: "mend", src: "n0", dest: "n1", oneWay: true },
+    { kind: "cut", src: "n1", dest: "n0", oneWay: true },
+  ]);
   await page.show({ cuts: cutsBetween("n0", "n1") });
   await page.click("Restore", ".menu");
   assertEquals(page.takeActions(), [{ kind: "mend", src: "n0", dest: "n1" }]);
@@ -419,14 +429,17 @@ Deno.test("menu: a message on its way can be changed, and pointing at it shows i
   page.session.message = (m) =>
     sampleMessage(m, { body: '{"from":"n0/a","preVote":false,"a":1,"b":2}' });
   await page.fire("canvas", "pointermove", between("n0", "n1"));
-  assertEquals([
-    page.text(".bubble"),
-    page.attributes(".bubble, .stage", "style"),
-    page.picture.marked,
-  ], ['hello n0 → n1{"from":"n0/a", "preVote":false, "a":1, "b":2}', [
-    "cursor: pointer;",
-    "right: 231.2px; top: 220px;",
-  ], 7]);
+  assertEquals(
+    [
+      page.text(".bubble"),
+      page.attributes(".bubble, .stage", "style"),
+      page.picture.marked,
+    ],
+    ['hello n0 → n1{"from":"n0/a", "preVote":false, "a":1, "b":2}', [
+      "cursor: pointer;",
+      "right: 231.2px; top: 220px;",
+    ], 7],
+  );
   await page.fire(".stage", "pointerleave");
   assertEquals(
     [page.lines(".bubble"), page.attributes(".stage", "style")],
@@ -437,10 +450,13 @@ Deno.test("menu: a message on its way can be changed, and pointing at it shows i
     await page.fire("canvas", "click");
   };
   await open();
-  assertEquals([page.text(".menu"), page.attributes(".menu", "style")], [
-    'hello n0 → n1{"a":1, "b":2}[Drop][Delay by 1 s][Duplicate][Deliver now][Details]',
-    ["left: 396.3px; top: 222.5px;"],
-  ]);
+  assertEquals(
+    [page.text(".menu"), page.attributes(".menu", "style")],
+    [
+      'hello n0 → n1{"a":1, "b":2}[Drop][Delay by 1 s][Duplicate][Deliver now][Details]',
+      ["left: 396.3px; top: 222.5px;"],
+    ],
+  );
   for (const name of ["Drop", "Delay by 1 s", "Duplicate", "Deliver now"]) {
     await page.click(name, ".menu");
     await open();
@@ -483,27 +499,31 @@ Deno.test("network: dragging a node to the side cuts it off, and a short or canc
   };
   assertEquals(await drag(7, "pointerup"), [[], [], []]);
   assertEquals(await drag(200, "pointerup", 2), [[], [], []]);
-  assertEquals(await drag(150, "pointerup"), [["Drop here to cut n0 off"], [
-    "",
-    "",
-  ], []]);
-  assertEquals(await drag(200, "pointercancel"), [["Drop here to cut n0 off"], [
-    "",
-    "over",
-  ], []]);
-  assertEquals(await drag(900, "pointerup"), [["Drop here to cut n0 off"], [
-    "",
-    "over",
-  ], [{ kind: "partition", groups: [["n1", "n2"], ["n0"]] }]]);
+  assertEquals(await drag(150, "pointerup"), [
+    ["Drop here to cut n0 off"],
+    ["", ""],
+    [],
+  ]);
+  assertEquals(await drag(200, "pointercancel"), [
+    ["Drop here to cut n0 off"],
+    ["", "over"],
+    [],
+  ]);
+  assertEquals(await drag(900, "pointerup"), [
+    ["Drop here to cut n0 off"],
+    ["", "over"],
+    [{ kind: "partition", groups: [["n1", "n2"], ["n0"]] }],
+  ]);
   await page.fire(".thing.node", "click", { detail: 1 });
   assertEquals(page.lines(".menu"), [], "the click that ends a drag");
   await page.fire(".thing.node", "click", { detail: 0 });
   assertEquals(page.text(".menu p"), "n0", "Enter after a drag");
   await page.show({ cuts: cutsBetween("n0", "n1", "n2") });
-  assertEquals(await drag(400, "pointerup"), [["Group A", "Group B"], [
-    "",
-    "over",
-  ], [{ kind: "partition", groups: [["n0", "n1", "n2"]] }]]);
+  assertEquals(await drag(400, "pointerup"), [
+    ["Group A", "Group B"],
+    ["", "over"],
+    [{ kind: "partition", groups: [["n0", "n1", "n2"]] }],
+  ]);
 });
 
 Deno.test("network: nodes glide to their places in a partition", async () => {
@@ -529,11 +549,10 @@ Deno.test("canvas: paints after a change, while a flash fades, and every two sec
     page.animate();
     return page.pictureCount - before;
   };
-  assertEquals([countPictures(1), countPictures(2001), page.picture.scale], [
-    0,
-    1,
-    2,
-  ]);
+  assertEquals(
+    [countPictures(1), countPictures(2001), page.picture.scale],
+    [0, 1, 2],
+  );
   await page.show({
     callbacksEnded: [{ node: "n0", id: 1, how: "replied", atMs: 100 }],
   });
@@ -669,11 +688,10 @@ Deno.test("menu: that of a message holds a playing run, and hides the bubble", a
   await page.fire("canvas", "pointerdown", between("n0", "n1"));
   await page.fire("canvas", "click");
   await page.fire("canvas", "pointermove", between("n0", "n1"));
-  assertEquals([
-    model.playing.value,
-    page.lines(".bubble"),
-    page.picture.marked,
-  ], [false, [], 7]);
+  assertEquals(
+    [model.playing.value, page.lines(".bubble"), page.picture.marked],
+    [false, [], 7],
+  );
   await page.click("Drop");
   assertEquals(model.playing.value, true);
 });

@@ -206,10 +206,13 @@ Deno.test("task: a refused change is tried again, and its message is selected on
   await page.click("Drop");
   await page.show({ nowMs: 200 });
   assertEquals(model.interventions.value.length, 1);
-  assertEquals([model.selected.value, model.notice.value], [{
-    kind: "message",
-    m: 7,
-  }, undefined]);
+  assertEquals(
+    [model.selected.value, model.notice.value],
+    [{
+      kind: "message",
+      m: 7,
+    }, undefined],
+  );
 });
 
 Deno.test("task: after the last request, a waiting control starts the run again", async () => {

@@ -90,9 +90,10 @@ Deno.test("result: says the most serious thing first", async () => {
   for (
     const frame of [
       {
-        nodes: sampleNodes({ counts: counts({ reaped: 2 }) }, {
-          counts: counts({ reaped: 1 }),
-        }),
+        nodes: sampleNodes(
+          { counts: counts({ reaped: 2 }) },
+          { counts: counts({ reaped: 1 }) },
+        ),
       },
       { nodes: sampleNodes(alert, alert, alert) },
       { nodes: sampleNodes(alert, alert, alert, alert), ended: true },
@@ -109,16 +110,19 @@ Deno.test("result: says the most serious thing first", async () => {
   results.push(result());
   model.codeError.value = { message: "x is not defined" };
   await page.update();
-  assertEquals([...results, result()], [
-    "result holds: ✓ No check has failed so far.",
-    "result holds: ✓ No check has failed so far. The nodes had 3 timeouts. A timeout alone fails no check.",
-    "result warning: ! n0: odd; n1: odd; n2: odd",
-    "result holds: ✓ All checks passed. n0: odd; n1: odd; n2: odd; ….",
-    "result holds: ✓ All checks passed.",
-    "result warning: ! At 100 ms: Wrong at 100",
-    "result broken: ✗ echo failed",
-    "result broken: ✗ x is not defined",
-  ]);
+  assertEquals(
+    [...results, result()],
+    [
+      "result holds: ✓ No check has failed so far.",
+      "result holds: ✓ No check has failed so far. The nodes had 3 timeouts. A timeout alone fails no check.",
+      "result warning: ! n0: odd; n1: odd; n2: odd",
+      "result holds: ✓ All checks passed. n0: odd; n1: odd; n2: odd; ….",
+      "result holds: ✓ All checks passed.",
+      "result warning: ! At 100 ms: Wrong at 100",
+      "result broken: ✗ echo failed",
+      "result broken: ✗ x is not defined",
+    ],
+  );
 });
 
 Deno.test("result: a pass names a change that the run lacks, also before the run's end", async () => {
@@ -163,17 +167,30 @@ Deno.test("result: warns when Raft has no majority, and lists each check once", 
   await page.click("Trace hash");
   assertEquals(page.text("[data-testid=hash]"), "abc");
   model.interventions.value = [{ kind: "crash", node: "n0" }];
-  await page.show({ clients: [] }, {
-    verdicts: [...verdicts, verdict("set", "broken"), verdict("set", "broken")],
-  });
-  assertEquals([
-    page.lines(".result > details > .verdicts"),
-    page.lines("[data-testid=hash]"),
-  ], [[
-    "✗set: text of set",
-    "✗set: text of set",
-    "✓leaks: no node waits for minutes for a lost reply",
-  ], []]);
+  await page.show(
+    { clients: [] },
+    {
+      verdicts: [
+        ...verdicts,
+        verdict("set", "broken"),
+        verdict("set", "broken"),
+      ],
+    },
+  );
+  assertEquals(
+    [
+      page.lines(".result > details > .verdicts"),
+      page.lines("[data-testid=hash]"),
+    ],
+    [
+      [
+        "✗set: text of set",
+        "✗set: text of set",
+        "✓leaks: no node waits for minutes for a lost reply",
+      ],
+      [],
+    ],
+  );
 });
 
 Deno.test("overview: the table has the counters that say something, and changes groups", async () => {
@@ -213,20 +230,23 @@ Deno.test("overview: the details of a node have its requests, its vote and its c
   );
   await using page = await RenderedPage.open({
     frame: {
-      nodes: sampleNodes({
-        shown: "hello",
-        pending: 7,
-        waiting,
-        term: 2,
-        wallAheadMs: 500,
-        counts: counts({ replied: 1, reaped: 2, cancelled: 3, late: 1 }),
-        replica: {
-          votedFor: "n0",
-          lastIndex: 5,
-          commitIndex: 4,
-          followers: [{ node: "n1", nextIndex: 4, matchIndex: 3 }],
+      nodes: sampleNodes(
+        {
+          shown: "hello",
+          pending: 7,
+          waiting,
+          term: 2,
+          wallAheadMs: 500,
+          counts: counts({ replied: 1, reaped: 2, cancelled: 3, late: 1 }),
+          replica: {
+            votedFor: "n0",
+            lastIndex: 5,
+            commitIndex: 4,
+            followers: [{ node: "n1", nextIndex: 4, matchIndex: 3 }],
+          },
         },
-      }, { state: "down" }),
+        { state: "down" },
+      ),
     },
   });
   await page.click("Details of n0");
@@ -253,33 +273,35 @@ Deno.test("overview: the details of a node have its requests, its vote and its c
     wallOffsetMs: 500,
   }]);
   await page.click("Details of n1");
-  assertEquals([page.lines(".facts"), page.lines("tr.selected th")], [[
-    "Requests to nodes | –",
-  ], ["[n1]"]]);
+  assertEquals(
+    [page.lines(".facts"), page.lines("tr.selected th")],
+    [["Requests to nodes | –"], ["[n1]"]],
+  );
   await page.click("Details of n1");
   assertEquals(page.lines(".facts"), []);
 });
 
 Deno.test("overview: the chart appears from three waiting requests on", async () => {
-  const curves = [{ node: "n1", points: [[0, 0], [50, 3]] as const }, {
-    node: undefined,
-    points: [[0, 1]] as const,
-  }];
+  const curves = [
+    { node: "n1", points: [[0, 0], [50, 3]] as const },
+    { node: undefined, points: [[0, 1]] as const },
+  ];
   await using page = await RenderedPage.open({
     panels: { chart: { curves, most: 2 } },
   });
   assertEquals(page.lines(".chart"), []);
   await page.show({}, { chart: { curves, most: 3 } });
-  assertEquals([page.text("figcaption"), page.lines(".chart text")], [
-    "Waiting requests: 3 at n1, 1 at all nodes",
-    ["0", "4", "0", "100 ms"],
-  ]);
+  assertEquals(
+    [page.text("figcaption"), page.lines(".chart text")],
+    ["Waiting requests: 3 at n1, 1 at all nodes", ["0", "4", "0", "100 ms"]],
+  );
   assertEquals(
     ["d", "stroke", "transform"].map((name) => page.attributes(".curve", name)),
-    [["M28 102H171V31.5", "M28 78.5"], ["#0b7a5e", "#2f55d4"], [
-      "translate(0 0)",
-      "translate(0 -1.5)",
-    ]],
+    [
+      ["M28 102H171V31.5", "M28 78.5"],
+      ["#0b7a5e", "#2f55d4"],
+      ["translate(0 0)", "translate(0 -1.5)"],
+    ],
   );
   assertEquals(
     ["x", "y"].map((name) => page.attributes(".chart text", name)),
@@ -340,18 +362,21 @@ Deno.test("send form: a write gets a new value each time, from a client that is 
     body: { type: "echo", echo: "hello" },
   }]);
   await page.enter("Request", "write");
-  await page.show({}, {
-    asked: [{
-      number: 0,
-      client: "c2",
-      node: "n1",
-      f: "write",
-      askedMs: 0,
-      isPassedOn: false,
-      outcome: "waits",
-      text: "no reply yet",
-    }],
-  });
+  await page.show(
+    {},
+    {
+      asked: [{
+        number: 0,
+        client: "c2",
+        node: "n1",
+        f: "write",
+        askedMs: 0,
+        isPassedOn: false,
+        outcome: "waits",
+        text: "no reply yet",
+      }],
+    },
+  );
   assertEquals(
     page.text("form [role=status]"),
     "c2 asked n1: write, no reply yet [Play]",
@@ -392,10 +417,11 @@ Deno.test("changes: each kind is described, with what has become of it", async (
     ),
     panels: {
       changed: ["echo n0 → n1"],
-      interventions: [{ outcome: "done" }, {
-        outcome: "without effect",
-        why: "it has arrived",
-      }, { outcome: "to come" }] as never,
+      interventions: [
+        { outcome: "done" },
+        { outcome: "without effect", why: "it has arrived" },
+        { outcome: "to come" },
+      ] as never,
       asked: [{ number: 14, text: "got 5" }] as never,
     },
   });
@@ -426,9 +452,12 @@ Deno.test("changes: each kind is described, with what has become of it", async (
   ]);
   await page.click("step 2");
   await page.click("3 ms");
-  assertEquals(page.takeCalls("seek"), [["seek", { step: 2 }], ["seek", {
-    atMs: 3,
-  }]]);
+  assertEquals(page.takeCalls("seek"), [
+    ["seek", { step: 2 }],
+    ["seek", {
+      atMs: 3,
+    }],
+  ]);
 });
 
 Deno.test("changes: one can be edited, moved in time, or removed", async () => {
@@ -517,21 +546,25 @@ Deno.test("messages: the table, the filter and the selected message", async () =
     false,
   ]);
   await page.click("hello", ".messages");
-  assertEquals([page.lines(".selected-message"), model.menuOpen.value], [[
-    "hello n0 → n1 100 ms, arrived",
-    "{oops",
-  ], true]);
+  assertEquals(
+    [page.lines(".selected-message"), model.menuOpen.value],
+    [[
+      "hello n0 → n1 100 ms, arrived",
+      "{oops",
+    ], true],
+  );
   await page.enter("Filter", "n1");
   assertEquals(model.filter.value, "n1");
-  await page.show({ clients: ["c9"] }, {
-    messages: { rows, found: 2, all: 2 },
-  });
+  await page.show(
+    { clients: ["c9"] },
+    { messages: { rows, found: 2, all: 2 } },
+  );
   assertEquals(page.text(".fill > .soft"), "2 messages");
   for (
-    const [all, text] of [[0, "No messages yet."], [
-      1,
-      "No message contains all of these words.",
-    ]] as const
+    const [all, text] of [
+      [0, "No messages yet."],
+      [1, "No message contains all of these words."],
+    ] as const
   ) {
     await page.show({}, { messages: { rows: [], found: 0, all } });
     assertEquals(page.text(".empty"), text);
@@ -571,16 +604,19 @@ Deno.test("diagram: keeps the lanes' names and the legend apart, and marks what 
   await page.fire(".lanes > span", "click", { clientX: 50, clientY: 50 });
   assertEquals(page.lines(".spacetime .selected"), ["n0"]);
   await page.fire(".drawing", "click", { clientX: 0, clientY: 0 });
-  assertEquals([
-    page.attributes(".spacetime .selected", "data-m"),
-    page.lines(".fill > .row"),
-  ], [["7"], ["hello n0 → n1, arrived", "< >with clients"]]);
+  assertEquals(
+    [
+      page.attributes(".spacetime .selected", "data-m"),
+      page.lines(".fill > .row"),
+    ],
+    [["7"], ["hello n0 → n1, arrived", "< >with clients"]],
+  );
   model.details.value = sampleMessage(7, { src: "c1" });
   await page.resize(".spacetime", 418, 300);
-  assertEquals([page.text(".row > .soft"), model.diagramWidth.value], [
-    "hello n0 → n1, arrived",
-    400,
-  ]);
+  assertEquals(
+    [page.text(".row > .soft"), model.diagramWidth.value],
+    ["hello n0 → n1, arrived", 400],
+  );
   page.find(".fill input").click();
   await page.show({}, { diagram: "" });
   assertEquals(page.lines(".fill"), [
@@ -619,13 +655,16 @@ Deno.test("Raft logs: show each node's entries, and list conflicts first", async
   });
   await page.click("Raft logs");
   assertEquals(page.text("#tab-panel"), "The logs are still empty.");
-  await page.show({}, {
-    logs: [
-      log("n0", "leader", 2, 1, entry(2, 2), entry(3, 2, true)),
-      log("n1", "down", 0, 0, entry(1, 1), entry(2, 1)),
-      log("n2", "follower", 1, 0, entry(1, 1), entry(2, 2)),
-    ],
-  });
+  await page.show(
+    {},
+    {
+      logs: [
+        log("n0", "leader", 2, 1, entry(2, 2), entry(3, 2, true)),
+        log("n1", "down", 0, 0, entry(1, 1), entry(2, 1)),
+        log("n2", "follower", 1, 0, entry(1, 1), entry(2, 2)),
+      ],
+    },
+  );
   const short = (lines: string[]) =>
     lines.map((line) => line.replaceAll("not known to be committed", "?"));
   assertEquals(short(page.lines("#tab-panel :is(table, ul)")), [
@@ -644,11 +683,14 @@ Deno.test("Raft logs: show each node's entries, and list conflicts first", async
     "3 | 2? | write 3 | sent again, and counts only once",
     "1 | 1 | write 1",
   ]);
-  assertEquals([
-    page.attributes(".logs tbody tr", "class"),
-    page.attributes(".logs td", "class").join(),
-    page.attributes("caption", "class"),
-  ], [["", "down", ""], "compacted,,,,,,,,", ["hidden", "soft"]]);
+  assertEquals(
+    [
+      page.attributes(".logs tbody tr", "class"),
+      page.attributes(".logs td", "class").join(),
+      page.attributes("caption", "class"),
+    ],
+    [["", "down", ""], "compacted,,,,,,,,", ["hidden", "soft"]],
+  );
 });
 
 Deno.test("log: marks Gyre's own lines", async () => {
@@ -668,18 +710,17 @@ Deno.test("log: marks Gyre's own lines", async () => {
     "Nothing yet. console.log in your JavaScript or TypeScript writes here.",
   );
   await page.show({}, { log: [line(true), line(false)] });
-  assertEquals([page.lines(".log"), page.attributes(".log li", "class")], [[
-    "5 ms n0 line 3: hi",
-    "5 ms n0 Gyre: hi",
-  ], ["info own", "info"]]);
+  assertEquals(
+    [page.lines(".log"), page.attributes(".log li", "class")],
+    [["5 ms n0 line 3: hi", "5 ms n0 Gyre: hi"], ["info own", "info"]],
+  );
 });
 
 Deno.test("Raft's rules: changing them repeats the run with the same changes", async () => {
-  const interventions = [{ kind: "drop", message: 1, atMs: 1 }, {
-    kind: "crash",
-    node: "n0",
-    atMs: 2,
-  }] as const;
+  const interventions = [
+    { kind: "drop", message: 1, atMs: 1 },
+    { kind: "crash", node: "n0", atMs: 2 },
+  ] as const;
   await using page = await RenderedPage.open({
     run: { ...RAFT_DEMO, options: { ...RAFT_DEMO.options, interventions } },
   });
@@ -952,13 +993,10 @@ Deno.test("send form: a field for a node offers all nodes and an unknown one, an
       value: { target: "nobody", payload: { type: "echo", echo: "by hand" } },
     },
   }]);
-  const asked = [{
-    client: "c1",
-    node: "n0",
-    f: "fire",
-    text: "done",
-    outcome: "answered",
-  }, { node: "n1" }];
+  const asked = [
+    { client: "c1", node: "n0", f: "fire", text: "done", outcome: "answered" },
+    { node: "n1" },
+  ];
   await page.show({}, { asked: asked as never });
   assertEquals(page.text("form [role=status]"), "c1 asked n0: fire, done");
 });
@@ -1091,10 +1129,13 @@ Deno.test("diagram: a click hits an arrow up to 7 px away in each direction", as
   });
   const hits = [];
   for (
-    const [clientX, clientY] of [[43, 50], [57, 50], [50, 43], [50, 57], [
-      50,
-      58,
-    ]]
+    const [clientX, clientY] of [
+      [43, 50],
+      [57, 50],
+      [50, 43],
+      [50, 57],
+      [50, 58],
+    ]
   ) {
     model.select(undefined);
     await page.fire(".drawing", "click", { clientX, clientY });
@@ -1143,11 +1184,10 @@ Deno.test("Raft logs: a long log shows its end, and a request from below brings 
   });
   await page.click("Raft logs");
   const headings = page.lines(".logs thead th");
-  assertEquals([headings[0], headings.length - 1, headings.at(-1)], [
-    "← scroll for more",
-    MAX_SNAPSHOT_ENTRIES,
-    "99",
-  ]);
+  assertEquals(
+    [headings[0], headings.length - 1, headings.at(-1)],
+    ["← scroll for more", MAX_SNAPSHOT_ENTRIES, "99"],
+  );
   assertEquals(page.lines(".logs tbody th"), [
     "n0 starting | term 1 | on its disk",
     "n1 starting",

@@ -272,10 +272,14 @@ Deno.test("layout: no box of a service lies on a link between nodes", async () =
 Deno.test("layout: the box of a service is inside the picture, and covers no node, label or client of a small cluster", () => {
   for (const [width, height] of COMMON_SIZES) {
     for (
-      const [nodes, clients] of [[1, 0], [2, 2], [3, 0], [3, 3], [4, 0], [
-        5,
-        0,
-      ]] as const
+      const [nodes, clients] of [
+        [1, 0],
+        [2, 2],
+        [3, 0],
+        [3, 3],
+        [4, 0],
+        [5, 0],
+      ] as const
     ) {
       const layout = layOut(
         width,
@@ -288,10 +292,10 @@ Deno.test("layout: the box of a service is inside the picture, and covers no nod
       const others = [...places].filter(([id]) => id !== "s").map(([, place]) =>
         place
       );
-      const corners = [{ x: -1, y: places.get("s")!.y }, {
-        x: places.get("s")!.x,
-        y: height + 1,
-      }];
+      const corners = [
+        { x: -1, y: places.get("s")!.y },
+        { x: places.get("s")!.x, y: height + 1 },
+      ];
       const covered = [...others, ...labels, ...corners].filter((point) =>
         isInService(point, "s", layout)
       );
@@ -353,12 +357,15 @@ Deno.test("layout of a recording: clients give way if they would touch each othe
   const showsClients = (width: number, height: number, shown: Things) =>
     layOutRecording(width, height, shown).places.has("c1");
   const groups = [["n0", "n1"], ["n2", "n3", "n4"]];
-  assertEquals([
-    showsClients(600, 400, things(5, 5)),
-    showsClients(600, 400, things(5, 6)),
-    showsClients(600, 400, things(5, 5, { groups })),
-    showsClients(200, 400, things(5, 5, { groups })),
-  ], [true, false, true, false]);
+  assertEquals(
+    [
+      showsClients(600, 400, things(5, 5)),
+      showsClients(600, 400, things(5, 6)),
+      showsClients(600, 400, things(5, 5, { groups })),
+      showsClients(200, 400, things(5, 5, { groups })),
+    ],
+    [true, false, true, false],
+  );
   assertEquals(
     layOutRecording(200, 400, things(5, 5, { groups })).areas.length,
     2,
@@ -367,21 +374,22 @@ Deno.test("layout of a recording: clients give way if they would touch each othe
 
 Deno.test("geometry: ways, loops and distances", () => {
   const [a, b] = [{ x: 10, y: 10 }, { x: 40, y: 50 }];
-  assertEquals([towards(a, b, 5), towards(a, b, 99), towards(a, a, 5)], [
-    { x: 13, y: 14 },
-    { x: 25, y: 30 },
-    a,
-  ]);
-  assertEquals([
-    onTheWay(a, b, 0.5),
-    onTheWay(a, a, 0.25).x,
-    onTheWay(a, a, 0.5).y,
-  ], [{ x: 21, y: 33 }, 36, -42]);
+  assertEquals(
+    [towards(a, b, 5), towards(a, b, 99), towards(a, a, 5)],
+    [{ x: 13, y: 14 }, { x: 25, y: 30 }, a],
+  );
+  assertEquals(
+    [onTheWay(a, b, 0.5), onTheWay(a, a, 0.25).x, onTheWay(a, a, 0.5).y],
+    [{ x: 21, y: 33 }, 36, -42],
+  );
   const points = [{ x: 21, y: 33 }, { x: 10, y: 0 }, { x: 47, y: 50 }];
-  assertEquals([
-    ...points.map((point) => distanceFromLine(point, a, b)),
-    distanceFromLine(b, a, a),
-  ], [5, 10, 7, 50]);
+  assertEquals(
+    [
+      ...points.map((point) => distanceFromLine(point, a, b)),
+      distanceFromLine(b, a, a),
+    ],
+    [5, 10, 7, 50],
+  );
 });
 
 /** Two nodes on a horizontal line, and a third below them. */
@@ -409,18 +417,24 @@ const HELLO = sampleFlying(1, "hello", "n0", "n1");
 Deno.test("messages: move from edge to edge, continue after a delay, and stop at a border", () => {
   const x = (fields: object, atMs: number, layout = LAYOUT) =>
     messagePosition({ ...HELLO, ...fields }, atMs, layout)?.x;
-  assertEquals([
-    x({}, -1),
-    x({}, 5),
-    x({}, 11),
-    x({ arrivesMs: 0 }, 0),
-    x({ dest: "n9" }, 0),
-  ], [125.5, 200, 274.5, 274.5, undefined]);
-  assertEquals([
-    x({ delayed: { atMs: 6, part: 0.5 } }, 8),
-    x({ isCut: true }, 10, APART),
-    x({ isCut: true }, 10),
-  ], [237.25, 150, 274.5]);
+  assertEquals(
+    [
+      x({}, -1),
+      x({}, 5),
+      x({}, 11),
+      x({ arrivesMs: 0 }, 0),
+      x({ dest: "n9" }, 0),
+    ],
+    [125.5, 200, 274.5, 274.5, undefined],
+  );
+  assertEquals(
+    [
+      x({ delayed: { atMs: 6, part: 0.5 } }, 8),
+      x({ isCut: true }, 10, APART),
+      x({ isCut: true }, 10),
+    ],
+    [237.25, 150, 274.5],
+  );
   const shown = {
     frame: sampleFrame({ flying: [HELLO] }),
     shownMs: 5,
@@ -428,13 +442,10 @@ Deno.test("messages: move from edge to edge, continue after a delay, and stop at
   };
   const hits = (x: number, agoMs?: number) =>
     messageAt({ x, y: 55 }, 10, shown, agoMs) === HELLO;
-  assertEquals([hits(209), hits(210), hits(130), hits(130, 5), hits(163, 5)], [
-    true,
-    false,
-    false,
-    true,
-    true,
-  ]);
+  assertEquals(
+    [hits(209), hits(210), hits(130), hits(130, 5), hits(163, 5)],
+    [true, false, false, true, true],
+  );
 });
 
 Deno.test("colours: terms take turns, replies share their request's, and dark ones are lighter", () => {
@@ -444,13 +455,16 @@ Deno.test("colours: terms take turns, replies share their request's, and dark on
   );
   const colour = (type: string, palette = LIGHT) =>
     typeColour(type, ["a", "b"], palette);
-  assertEquals([
-    colour("a"),
-    colour("b"),
-    colour("b_ok"),
-    colour("new"),
-    colour("b", DARK),
-  ], ["#1f6fb4", "#b8860b", "#b8860b", "#1f6fb4", "#d2b263"]);
+  assertEquals(
+    [
+      colour("a"),
+      colour("b"),
+      colour("b_ok"),
+      colour("new"),
+      colour("b", DARK),
+    ],
+    ["#1f6fb4", "#b8860b", "#b8860b", "#1f6fb4", "#d2b263"],
+  );
 });
 
 /** Returns the contrast of two colours of the form `#rrggbb`, as WCAG defines it. */
@@ -582,15 +596,17 @@ Deno.test("flashes: fade while the run plays, stay at a pause, and skip a jump",
     }),
     0,
   );
-  assertEquals([
-    flashes.lost(0, APART, [["n0"], ["n1"]])[0]!.at.x,
-    flashes.lost(0, APART, [["n0"]])[0]!.at.x,
-  ], [150, 260]);
-  assertEquals([at(450)[1], at(2950), at(3400)], [[0.5], [true, [], [0.5]], [
-    false,
-    [],
-    [],
-  ]]);
+  assertEquals(
+    [
+      flashes.lost(0, APART, [["n0"], ["n1"]])[0]!.at.x,
+      flashes.lost(0, APART, [["n0"]])[0]!.at.x,
+    ],
+    [150, 260],
+  );
+  assertEquals(
+    [at(450)[1], at(2950), at(3400)],
+    [[0.5], [true, [], [0.5]], [false, [], []]],
+  );
   isPlaying = false;
   const callbacksEnded = [
     ended("n0", "reaped", 2701),
@@ -605,9 +621,10 @@ Deno.test("flashes: fade while the run plays, stay at a pause, and skip a jump",
     }),
     0,
   );
-  assertEquals([at(450), at(900)], [[true, [1, 0.5, 0.5], [1, 0.5]], [false, [
-    1,
-  ], [1]]]);
+  assertEquals(
+    [at(450), at(900)],
+    [[true, [1, 0.5, 0.5], [1, 0.5]], [false, [1], [1]]],
+  );
   flashes.add(
     sampleFrame({
       nowMs: 4001,
@@ -713,10 +730,11 @@ Deno.test("paint: links are solid, cut in one direction, or broken", () => {
     shapes({ nodes: sampleNodes({}, {}, {}), ...frame }, fields).filter((
       shape,
     ) => shape.includes(" to "));
-  const cuts = [...cutsBetween("n1", "n2"), { src: "n0", dest: "n1" }, {
-    src: "n2",
-    dest: "n0",
-  }];
+  const cuts = [
+    ...cutsBetween("n1", "n2"),
+    { src: "n0", dest: "n1" },
+    { src: "n2", dest: "n0" },
+  ];
   assertEquals(lines({ cuts }, { link: { src: "n0", dest: "n2" } }), [
     "mark 4px: 100,50 to 100,150",
     "line 1.25px: 100,50 to 300,50 100,50 to 100,150",
@@ -725,10 +743,10 @@ Deno.test("paint: links are solid, cut in one direction, or broken", () => {
   ]);
   const flying = [HELLO, { ...HELLO, src: "c1" }, { ...HELLO, dest: "c1" }];
   assertEquals(
-    lines({ cuts: cutsBetween("n1", "n0", "n2"), clients: ["c1"], flying }, {
-      layout: APART,
-      lost: [{ at: { x: 10, y: 20 }, left: 0.5 }],
-    }),
+    lines(
+      { cuts: cutsBetween("n1", "n0", "n2"), clients: ["c1"], flying },
+      { layout: APART, lost: [{ at: { x: 10, y: 20 }, left: 0.5 }] },
+    ),
     [
       "soft 2px 4,8: 150,8 to 150,192",
       "line 1.25px 2,5: 100,250 to 300,50 100,50 to 100,250",
@@ -741,11 +759,10 @@ Deno.test("paint: links are solid, cut in one direction, or broken", () => {
 Deno.test("paint: a node's disc shows its state, and its rings the time that is left", () => {
   const node = (fields: object, picture = {}) =>
     shapes({ nodes: sampleNodes(fields) }, picture);
-  const timers = [{ sinceMs: 0, untilMs: 20 }, {
-    sinceMs: 5,
-    untilMs: 5,
-    isRequest: true,
-  }];
+  const timers = [
+    { sinceMs: 0, untilMs: 20 },
+    { sinceMs: 5, untilMs: 5, isRequest: true },
+  ];
   const flashes = [{ ended: { node: "n0", how: "reaped" }, left: 0.4 }];
   assertEquals(node({ role: "leader", term: 2, timers }, { flashes }), [
     "fill background: circle 100,50 r46",
@@ -758,10 +775,13 @@ Deno.test("paint: a node's disc shows its state, and its rings the time that is 
     "waiting 4.55px: arc r37.75 from -1.57 by 0",
   ]);
   assertEquals(
-    node({
-      pending: 2,
-      waiting: [{ sinceMs: 0, untilMs: 10 }, { sinceMs: 0, untilMs: 4 }],
-    }, { flashes }),
+    node(
+      {
+        pending: 2,
+        waiting: [{ sinceMs: 0, untilMs: 10 }, { sinceMs: 0, untilMs: 4 }],
+      },
+      { flashes },
+    ),
     [
       "fill background: circle 100,50 r32",
       "fill #edf0f6: circle 100,50 r20",
@@ -770,10 +790,12 @@ Deno.test("paint: a node's disc shows its state, and its rings the time that is 
       "#d93025 3px opacity 0.60: circle 100,50 r22.5",
     ],
   );
-  const discs = [{ role: "candidate" }, { term: 2, state: "slow" }, {
-    role: "leader",
-    state: "down",
-  }, { term: 1, state: "joining" }].map((fields) =>
+  const discs = [
+    { role: "candidate" },
+    { term: 2, state: "slow" },
+    { role: "leader", state: "down" },
+    { term: 1, state: "joining" },
+  ].map((fields) =>
     node(fields).slice(1).join("; ").replaceAll(": circle 100,50 r20", "")
   );
   assertEquals(discs, [
@@ -821,27 +843,31 @@ Deno.test("paint: a message's dot shows its type or term, and passes behind othe
   );
   const colour = (fields: object, nodes: object[]) =>
     /fill (\S+):/.exec(dots(fields, nodes))![1];
-  assertEquals([
-    colour({}, [{ term: 2 }]),
-    colour({ term: 1 }, [{ term: 2 }]),
-    colour({}, [{}, { term: 2 }]),
-    // If no node shows a term, the legend lists types.
-    colour({ term: 1 }, []),
-  ], ["#0b7a5e", "#2f55d4", "soft", "#b8860b"]);
+  assertEquals(
+    [
+      colour({}, [{ term: 2 }]),
+      colour({ term: 1 }, [{ term: 2 }]),
+      colour({}, [{}, { term: 2 }]),
+      // If no node shows a term, the legend lists types.
+      colour({ term: 1 }, []),
+    ],
+    ["#0b7a5e", "#2f55d4", "soft", "#b8860b"],
+  );
   const rings = (m: number) => {
     const blamed = [{ ...HELLO, m, label: "lost", seenMs: 0 }];
     const recorded = { hasLog: false, hasPeers: true, senders: {}, blamed };
     return shapes({ flying: [HELLO], recorded })
       .filter((shape) => shape.startsWith("error"));
   };
-  assertEquals([rings(1), rings(2)], [
-    ["error 2.5px: circle 200,55 r14.5"],
-    [],
-  ]);
+  assertEquals(
+    [rings(1), rings(2)],
+    [["error 2.5px: circle 200,55 r14.5"], []],
+  );
   const isLast = (dest: string, shownMs: number) =>
-    shapes({ flying: [{ ...HELLO, dest }], nodes: sampleNodes({}, {}, {}) }, {
-      shownMs,
-    }).at(-1)!.startsWith("image");
+    shapes(
+      { flying: [{ ...HELLO, dest }], nodes: sampleNodes({}, {}, {}) },
+      { shownMs },
+    ).at(-1)!.startsWith("image");
   assertEquals([isLast("c1", 5), isLast("c1", 1)], [false, true]);
   assert(isLast("n2", 10));
 });

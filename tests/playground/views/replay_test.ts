@@ -383,11 +383,14 @@ Deno.test("recording: the diagram has the first 20 clients, and all nodes unless
     const nodes = Array.from({ length: size }, (_, index) => `n${index}`);
     return (await lanesOf(record(chain, { nodes, involved }))).length;
   };
-  assertEquals([
-    await laneCount(8, "n0", "n1"),
-    await laneCount(9, "n0"),
-    await laneCount(9, "n0", "n1"),
-  ], [3, 3, 2]);
+  assertEquals(
+    [
+      await laneCount(8, "n0", "n1"),
+      await laneCount(9, "n0"),
+      await laneCount(9, "n0", "n1"),
+    ],
+    [3, 3, 2],
+  );
 });
 
 Deno.test("recording: the log has the latest lines, as the nodes' own", async () => {
@@ -398,12 +401,15 @@ Deno.test("recording: the log has the latest lines, as the nodes' own", async ()
   const session = record([], { logs });
   const { recorded } = await session.seek({ atMs: Infinity });
   const { log } = await session.panels({ log: true });
-  assertEquals([recorded?.hasLog, log?.[0]], [true, {
-    ...logs[1]!,
-    level: "info",
-    isOwn: true,
-    line: undefined,
-  }]);
+  assertEquals(
+    [recorded?.hasLog, log?.[0]],
+    [true, {
+      ...logs[1]!,
+      level: "info",
+      isOwn: true,
+      line: undefined,
+    }],
+  );
 });
 
 Deno.test("recording: a blamed message is seen in flight, under the faults of its sending", async () => {
@@ -447,12 +453,15 @@ Deno.test("recording: a filter searches the whole run, and lists the matches aro
     const { rows, found } = messages!;
     return [rows[0]?.m, rows.at(-1)?.m, found];
   };
-  assertEquals([
-    await listAt(499, " "),
-    await listAt(499, "tell"),
-    await listAt(950, "tell"),
-    await listAt(0, "tell"),
-  ], [[499, 300, 500], [599, 400, 1000], [999, 800, 1000], [199, 0, 1000]]);
+  assertEquals(
+    [
+      await listAt(499, " "),
+      await listAt(499, "tell"),
+      await listAt(950, "tell"),
+      await listAt(0, "tell"),
+    ],
+    [[499, 300, 500], [599, 400, 1000], [999, 800, 1000], [199, 0, 1000]],
+  );
   assertEquals((await session.message(999))?.atMs, 999);
 });
 

@@ -66,17 +66,17 @@ Deno.test("run code: each version of the code gets the original changes, even af
   const moved = [{ ...DROP, message: 2 }];
   assertEquals(await test(page, "// 1"), moved);
   page.session.repeated = () => ({ interventions: [], leftOut: LEFT_OUT });
-  assertEquals([
-    await test(page, "// 2"),
-    repetitions.repetition.value?.leftOut,
-  ], [[], LEFT_OUT]);
+  assertEquals(
+    [await test(page, "// 2"), repetitions.repetition.value?.leftOut],
+    [[], LEFT_OUT],
+  );
   page.session.repeated = failWith({ message: "Oops" });
   assertEquals(await test(page, "// 3"), [DROP]);
   page.session.repeated = repeated;
-  assertEquals([
-    await test(page, "// 4"),
-    repetitions.repetition.value?.leftOut,
-  ], [moved, []]);
+  assertEquals(
+    [await test(page, "// 4"), repetitions.repetition.value?.leftOut],
+    [moved, []],
+  );
 });
 
 Deno.test("run code: an open lesson doesn't keep the changes, because it repeats its action", async () => {
@@ -100,9 +100,8 @@ Deno.test("run code: Test plays at full speed, with the run's choice of operatio
   await page.click("Code", ".top");
   await page.click("Test");
   const { options, leavesOut } = page.takeLoaded();
-  assertEquals([options.durationMs, leavesOut, model.speed.value], [
-    20_000,
-    true,
-    Infinity,
-  ]);
+  assertEquals(
+    [options.durationMs, leavesOut, model.speed.value],
+    [20_000, true, Infinity],
+  );
 });

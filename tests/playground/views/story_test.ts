@@ -30,11 +30,10 @@ const { Story } = await import("../../../playground/views/story.tsx");
 const LEADER = { role: "leader", term: 2 };
 const FOLLOWER = { role: "follower", term: 2 };
 const DOWN = { state: "down" } as const;
-const ELECTED = [{ node: "n0", term: 1, atMs: 10 }, {
-  node: "n1",
-  term: 2,
-  atMs: 300,
-}];
+const ELECTED = [
+  { node: "n0", term: 1, atMs: 10 },
+  { node: "n1", term: 2, atMs: 300 },
+];
 const CUT_OFF = cutsBetween("n0", "n1", "n2");
 const CRASH = { kind: "crash", node: "n0", atMs: 100 } as const;
 const PARTITION = {
@@ -90,10 +89,13 @@ Deno.test("story: the first run asks to crash the leader", async () => {
     "Five simulated servers, or nodes, keep a client’s data. n0 leads them. [Crash the leader.]",
   ]);
   await page.click("Crash the leader.");
-  assertEquals([page.takeActions(), model.playing.value], [[{
-    kind: "crash",
-    node: "n0",
-  }], true]);
+  assertEquals(
+    [page.takeActions(), model.playing.value],
+    [[{
+      kind: "crash",
+      node: "n0",
+    }], true],
+  );
   await page.show({ nowMs: 50 });
   assertEquals(
     page.text(".story"),
@@ -108,10 +110,10 @@ Deno.test("story: follows an election after a crash", async () => {
     nodes: sampleNodes(DOWN, {}, {}),
     elected: ELECTED.slice(0, 1),
   });
-  const [trial, candidate] = [{ role: "pre-candidate", term: 1 }, {
-    role: "candidate",
-    term: 2,
-  }];
+  const [trial, candidate] = [
+    { role: "pre-candidate", term: 1 },
+    { role: "candidate", term: 2 },
+  ];
   assertEquals(
     await tell(
       page,
@@ -137,11 +139,11 @@ Deno.test("story: follows an election after a crash", async () => {
 });
 
 Deno.test("story: without a majority, it offers the way back", async () => {
-  const changes = [CRASH, { kind: "pause", node: "n1", atMs: 101 }, {
-    kind: "crash",
-    node: "n2",
-    atMs: 900,
-  }] as const;
+  const changes = [
+    CRASH,
+    { kind: "pause", node: "n1", atMs: 101 },
+    { kind: "crash", node: "n2", atMs: 900 },
+  ] as const;
   await using page = await openRaft([...changes], {
     nodes: sampleNodes(DOWN, { state: "paused" }, {}),
     elected: ELECTED.slice(0, 1),
@@ -151,10 +153,10 @@ Deno.test("story: without a majority, it offers the way back", async () => {
     "A leader needs two votes, and too few nodes can vote. [Bring back n0 and n1] | Your next change follows at 900 ms: crash n2",
   );
   await page.click("Bring back n0 and n1");
-  assertEquals(page.takeActions(), [{ kind: "restart", node: "n0" }, {
-    kind: "resume",
-    node: "n1",
-  }]);
+  assertEquals(page.takeActions(), [
+    { kind: "restart", node: "n0" },
+    { kind: "resume", node: "n1" },
+  ]);
   await page.click("Pause");
   assertEquals(
     (await tell(page, {
@@ -184,14 +186,18 @@ Deno.test("story: a leader that is cut off can be sent a write", async () => {
     commitIndex: 1,
   };
   assertEquals(
-    await tell(page, {
-      nodes: sampleNodes(
-        { role: "follower", term: 1, replica },
-        LEADER,
-        FOLLOWER,
-      ),
-      elected: ELECTED,
-    }, { nodes: sampleNodes(old, LEADER, FOLLOWER) }),
+    await tell(
+      page,
+      {
+        nodes: sampleNodes(
+          { role: "follower", term: 1, replica },
+          LEADER,
+          FOLLOWER,
+        ),
+        elected: ELECTED,
+      },
+      { nodes: sampleNodes(old, LEADER, FOLLOWER) },
+    ),
     [
       "The leader is cut off. The orange rings run out. Whose is the first to end? [Play]",
       "n1 got two of three votes, enough to lead in term 2. n0 has stopped leading, as most nodes didn’t answer. [What if n0 had got another write?] (That rewinds the run.) Or: [Connect all nodes]",
@@ -199,15 +205,18 @@ Deno.test("story: a leader that is cut off can be sent a write", async () => {
     ],
   );
   await page.click("What if n0 had got a write?");
-  assertEquals([page.takeCalls(), model.tab.value], [[["seek", { atMs: 101 }], [
-    "intervene",
-    {
-      kind: "ask",
-      client: "c2",
-      node: "n0",
-      operation: { f: "write", key: 0, value: 1001 },
-    },
-  ]], "logs"]);
+  assertEquals(
+    [page.takeCalls(), model.tab.value],
+    [[
+      ["seek", { atMs: 101 }],
+      ["intervene", {
+        kind: "ask",
+        client: "c2",
+        node: "n0",
+        operation: { f: "write", key: 0, value: 1001 },
+      }],
+    ], "logs"],
+  );
   await page.click("Pause");
   assertEquals(
     await tell(page, {
@@ -226,9 +235,11 @@ Deno.test("story: after a partition, it says what has become of the old leader a
     nodes: sampleNodes({ role: "leader", term: 1 }, LEADER, FOLLOWER),
   });
   assertEquals(
-    await tell(page, { nodes: sampleNodes(FOLLOWER, LEADER, FOLLOWER) }, {
-      nowMs: 2400,
-    }),
+    await tell(
+      page,
+      { nodes: sampleNodes(FOLLOWER, LEADER, FOLLOWER) },
+      { nowMs: 2400 },
+    ),
     [
       "n0 still believes that it leads, until any message tells it of term 2, in which n1 leads. [Play]",
       "n1 leads now, and its log replaces what differs in the others’. [Play]",
@@ -237,20 +248,25 @@ Deno.test("story: after a partition, it says what has become of the old leader a
   );
   const stories = [];
   for (
-    const [isPassedOn, outcome] of [[true, "answered"], [true, "unanswered"], [
-      false,
-      "unanswered",
-    ], [false, "answered"]]
+    const [isPassedOn, outcome] of [
+      [true, "answered"],
+      [true, "unanswered"],
+      [false, "unanswered"],
+      [false, "answered"],
+    ]
   ) {
-    await page.show({}, {
-      asked: [{
-        client: "c4",
-        node: "n0",
-        f: "write",
-        isPassedOn,
-        outcome,
-      }] as never,
-    });
+    await page.show(
+      {},
+      {
+        asked: [{
+          client: "c4",
+          node: "n0",
+          f: "write",
+          isPassedOn,
+          outcome,
+        }] as never,
+      },
+    );
     stories.push(page.text(".story"));
   }
   assertEquals(stories, [
@@ -275,14 +291,18 @@ Deno.test("story: a leader that keeps its majority stays", async () => {
   const stories = await tell(page);
   for (
     const [change, frame] of [
-      [{ kind: "clock", node: "n2", rate: 2 }, {
-        nodes: sampleNodes(first, {}, { rate: 2 }),
-      }],
+      [
+        { kind: "clock", node: "n2", rate: 2 },
+        { nodes: sampleNodes(first, {}, { rate: 2 }) },
+      ],
       [{ kind: "restart", node: "n2" }, { nodes: sampleNodes(first, {}, {}) }],
-      [{ kind: "partition", groups: [["n2"]] }, {
-        nodes: sampleNodes(first, {}, { role: "candidate", term: 5 }),
-        cuts: cutsBetween("n2", "n0", "n1"),
-      }],
+      [
+        { kind: "partition", groups: [["n2"]] },
+        {
+          nodes: sampleNodes(first, {}, { role: "candidate", term: 5 }),
+          cuts: cutsBetween("n2", "n0", "n1"),
+        },
+      ],
       [HEAL, { cuts: [] }],
     ] as const
   ) {
@@ -408,12 +428,15 @@ Deno.test("story: a stranded write is mentioned only if it was the last change, 
         "n0 has stopped leading. Most nodes haven’t got the write of c4",
       );
   };
-  assertEquals([
-    await mentionsWrite(PARTITION, WRITE),
-    await mentionsWrite(WRITE, PARTITION),
-    await mentionsWrite({ ...WRITE, node: "n1" }),
-    await mentionsWrite({ ...WRITE, operation: { f: "read" } }),
-  ], [true, false, false, false]);
+  assertEquals(
+    [
+      await mentionsWrite(PARTITION, WRITE),
+      await mentionsWrite(WRITE, PARTITION),
+      await mentionsWrite({ ...WRITE, node: "n1" }),
+      await mentionsWrite({ ...WRITE, operation: { f: "read" } }),
+    ],
+    [true, false, false, false],
+  );
 });
 
 Deno.test("story: while nodes catch up, a write isn't called lost yet, and a leader that has stayed says so", async () => {
@@ -465,14 +488,20 @@ Deno.test("story: a lesson has no prompt, unless its cluster is stuck", async ()
   });
   model.lesson.value = LESSONS[0];
   await page.update();
-  assertEquals([page.text(".story"), page.attributes(".story", "class")], ["", [
-    "story ",
-  ]]);
+  assertEquals(
+    [page.text(".story"), page.attributes(".story", "class")],
+    ["", [
+      "story ",
+    ]],
+  );
   await page.show({ nodes: sampleNodes(DOWN, DOWN, {}) });
-  assertEquals([page.text(".story"), page.attributes(".story", "class")], [
-    "A leader needs two votes, and too few nodes can vote. [Restart n0 and n1]",
-    ["story plain"],
-  ]);
+  assertEquals(
+    [page.text(".story"), page.attributes(".story", "class")],
+    [
+      "A leader needs two votes, and too few nodes can vote. [Restart n0 and n1]",
+      ["story plain"],
+    ],
+  );
 });
 
 Deno.test("story: other runs get a hint that fits them", async () => {
@@ -485,9 +514,11 @@ Deno.test("story: other runs get a hint that fits them", async () => {
   });
   model.interventions.value = [CRASH, { ...CRASH, atMs: 20_000 }];
   stories.push(
-    ...(await tell(page, { nodes: sampleNodes(DOWN, {}, {}) }, {
-      nowMs: 12_100,
-    })).slice(1),
+    ...(await tell(
+      page,
+      { nodes: sampleNodes(DOWN, {}, {}) },
+      { nowMs: 12_100 },
+    )).slice(1),
   );
   await run.begin(OWN);
   page.media.add("(pointer: coarse)");
@@ -499,16 +530,19 @@ Deno.test("story: other runs get a hint that fits them", async () => {
   stories.push(page.text(".story"));
   model.soughtMs.value = 7;
   await page.update();
-  assertEquals([...stories, page.text(".story")], [
-    "Random faults will come later. At a higher speed, you see them sooner. [Take the first lesson]",
-    "n1 keeps nothing on disk, so it has lost its memory, and joins the others as a new member. [Take the first lesson]",
-    "These nodes send all news through n0. Those that can’t reach it need ten seconds or more until another node replaces it.",
-    "1 more change will follow as the run goes on. [Take the first lesson]",
-    "Tap a node, a line or a message to change something. [Run to the end]",
-    "This run belongs to a lesson. [Open lesson 3] · To the start page",
-    "Loading…",
-    "Going to 7 ms…",
-  ]);
+  assertEquals(
+    [...stories, page.text(".story")],
+    [
+      "Random faults will come later. At a higher speed, you see them sooner. [Take the first lesson]",
+      "n1 keeps nothing on disk, so it has lost its memory, and joins the others as a new member. [Take the first lesson]",
+      "These nodes send all news through n0. Those that can’t reach it need ten seconds or more until another node replaces it.",
+      "1 more change will follow as the run goes on. [Take the first lesson]",
+      "Tap a node, a line or a message to change something. [Run to the end]",
+      "This run belongs to a lesson. [Open lesson 3] · To the start page",
+      "Loading…",
+      "Going to 7 ms…",
+    ],
+  );
 });
 
 Deno.test("story: a notice has its links, and after an easy pass it offers partitions", async () => {
@@ -530,17 +564,19 @@ Deno.test("story: a notice has its links, and after an easy pass it offers parti
       tone: "bad",
       text: "Wrong.",
       violation: 3,
-      details: ["At ", { atMs: 40, text: "40 ms" }, {
-        lesson: "leak",
-      }] as never,
+      details: [
+        "At ",
+        { atMs: 40, text: "40 ms" },
+        { lesson: "leak" },
+      ] as never,
     }),
     ["[Wrong.] | At [40 ms][lesson 2][✕]", "story bad", "alert"],
   );
   await page.click("40 ms", ".story");
-  assertEquals([model.frame.value?.nowMs, model.notice.value?.text], [
-    40,
-    "Wrong.",
-  ]);
+  assertEquals(
+    [model.frame.value?.nowMs, model.notice.value?.text],
+    [40, "Wrong."],
+  );
   await page.click("Close the message");
   assertEquals(model.notice.value, undefined);
   assertEquals(
@@ -641,33 +677,39 @@ Deno.test("lesson: the answer judges the guess, and leads on", async () => {
   await page.click("One");
   lessons.doneMs.value = 0;
   await page.update();
-  assertEquals([
-    page.lines(".guess, .task, .answer"),
-    page.attributes(".guess button", "class"),
-  ], [[
-    "Why?(One)(Two)",
-    "✓ (Crash it), then (restart it).",
-    "No. The answer: Two. Because.",
-    "[Next lesson]",
-  ], ["wrong", "right"]]);
+  assertEquals(
+    [
+      page.lines(".guess, .task, .answer"),
+      page.attributes(".guess button", "class"),
+    ],
+    [
+      [
+        "Why?(One)(Two)",
+        "✓ (Crash it), then (restart it).",
+        "No. The answer: Two. Because.",
+        "[Next lesson]",
+      ],
+      ["wrong", "right"],
+    ],
+  );
   lessons.guess.value = 1;
   await page.update();
-  assertEquals([
-    page.text(".answer b"),
-    page.attributes(".guess button", "class"),
-  ], ["You were right.", ["", "right"]]);
+  assertEquals(
+    [page.text(".answer b"), page.attributes(".guess button", "class")],
+    ["You were right.", ["", "right"]],
+  );
   await lessons.beginLesson(LESSONS.find(({ better }) => better)!);
   lessons.doneMs.value = 0;
   await page.update();
-  assertEquals([page.text(".answer .row"), page.text(".lesson header")], [
-    "[Watch again][Show better code][Next lesson]",
-    "Lesson 3 of 12[Close]",
-  ]);
+  assertEquals(
+    [page.text(".answer .row"), page.text(".lesson header")],
+    ["[Watch again][Show better code][Next lesson]", "Lesson 3 of 12[Close]"],
+  );
   await page.click("Show better code");
-  assertEquals([page.text(".story"), model.tab.value], [
-    "The green code is new. Press “Run” to see what it changes.[✕]",
-    "code",
-  ]);
+  assertEquals(
+    [page.text(".story"), model.tab.value],
+    ["The green code is new. Press “Run” to see what it changes.[✕]", "code"],
+  );
   await page.click("Run");
   assertEquals([
     page.text(".story"),
@@ -682,11 +724,10 @@ Deno.test("lesson: the answer judges the guess, and leads on", async () => {
   lessons.doneMs.value = 0;
   await page.update();
   await page.click("Write my node");
-  assertEquals([
-    page.takeLoaded().workload,
-    model.lesson.value,
-    model.tab.value,
-  ], ["echo", undefined, "code"]);
+  assertEquals(
+    [page.takeLoaded().workload, model.lesson.value, model.tab.value],
+    ["echo", undefined, "code"],
+  );
 });
 
 Deno.test("story: only Gyre's nodes have a hub, and only three or more can lose it", async () => {
@@ -704,13 +745,16 @@ Deno.test("story: only Gyre's nodes have a hub, and only three or more can lose 
   const set = createRun("g-set");
   const allUp = sampleNodes({}, {}, {});
   assert(await mentionsHub(set, { nodes: allUp, cuts: CUT_OFF }));
-  assertEquals([
-    await mentionsHub(set, { nodes: allUp }),
-    await mentionsHub(set, { nodes: sampleNodes(DOWN, {}) }),
-    await mentionsHub(set, { nowMs: 99 }),
-    await mentionsHub({ ...set, source: OWN.source! }, {}),
-    await mentionsHub(createRun("echo"), {}),
-  ], [false, false, false, false, false]);
+  assertEquals(
+    [
+      await mentionsHub(set, { nodes: allUp }),
+      await mentionsHub(set, { nodes: sampleNodes(DOWN, {}) }),
+      await mentionsHub(set, { nowMs: 99 }),
+      await mentionsHub({ ...set, source: OWN.source! }, {}),
+      await mentionsHub(createRun("echo"), {}),
+    ],
+    [false, false, false, false, false],
+  );
 });
 
 Deno.test("story: it suggests the first lesson that isn't done, until all are", async () => {
@@ -724,10 +768,10 @@ Deno.test("story: it suggests the first lesson that isn't done, until all are", 
   lessons.lessonsDone.value = new Set([LESSONS[0]!.id]);
   await page.update();
   await page.click("Take lesson 2");
-  assertEquals([model.lesson.value?.id, page.text(".story")], [
-    LESSONS[1]!.id,
-    "",
-  ]);
+  assertEquals(
+    [model.lesson.value?.id, page.text(".story")],
+    [LESSONS[1]!.id, ""],
+  );
 });
 
 Deno.test("story: the run of a completed lesson leads to another lesson, and back to the user's node", async () => {
@@ -810,19 +854,19 @@ Deno.test("story: partitions are offered only after several of the user's nodes 
   await storyAfter(OWN);
   const { length } = page.history;
   await page.click("Try it with partitions");
-  assertEquals([page.history.length, model.speed.value], [
-    length + 1,
-    Infinity,
-  ]);
+  assertEquals(
+    [page.history.length, model.speed.value],
+    [length + 1, Infinity],
+  );
 });
 
 Deno.test("lesson: it takes the focus, scrolls to each new part, and can be closed", async () => {
   await using page = await openLesson();
   assert(document.activeElement === page.find(".lesson"));
-  assertEquals([page.scrolledTo.length, page.attributes(".idea", "class")], [
-    0,
-    ["idea"],
-  ]);
+  assertEquals(
+    [page.scrolledTo.length, page.attributes(".idea", "class")],
+    [0, ["idea"]],
+  );
   await page.click("Two");
   assertEquals(page.lines(".guess [aria-pressed=true]"), ["[Two]"]);
   lessons.doneMs.value = 0;

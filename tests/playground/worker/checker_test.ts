@@ -30,12 +30,10 @@ Deno.test("checker: with over 2000 operations, it waits for permission, and then
     checker.update({ mayBeLong });
     return [simulation.checks, checker.isDue];
   };
-  assertEquals([update(false), update(true), update(true), update(false)], [
-    [0, true],
-    [1, false],
-    [1, false],
-    [1, false],
-  ]);
+  assertEquals(
+    [update(false), update(true), update(true), update(false)],
+    [[0, true], [1, false], [1, false], [1, false]],
+  );
   checker.forgetLater();
   assertEquals(update(true), [2, false]);
   simulation.result = {};
@@ -53,9 +51,12 @@ Deno.test("checker: it neither runs nor asks for a search while the simulation i
 });
 
 Deno.test("checker: while a run plays, it only runs after a reply, and for up to 300 operations", () => {
-  assertEquals([
-    create(300).checker.checkForFailureSince(0),
-    create(300).checker.checkForFailureSince(1),
-    create(301).checker.checkForFailureSince(0),
-  ], [true, false, false]);
+  assertEquals(
+    [
+      create(300).checker.checkForFailureSince(0),
+      create(300).checker.checkForFailureSince(1),
+      create(301).checker.checkForFailureSince(0),
+    ],
+    [true, false, false],
+  );
 });

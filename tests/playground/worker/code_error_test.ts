@@ -137,9 +137,12 @@ Deno.test("code error: each kind has its text and line, and hides all less impor
 });
 
 Deno.test("code error: an unknown member is only reported once something has gone wrong", () => {
-  const troubles = [{}, { rejection: { message: "" } }, {
-    forwardingLoop: { message: "" },
-  }, { problems: [{ check: "", text: "" }] }];
+  const troubles = [
+    {},
+    { rejection: { message: "" } },
+    { forwardingLoop: { message: "" } },
+    { problems: [{ check: "", text: "" }] },
+  ];
   assertEquals(
     troubles.map((trouble) =>
       findCodeError({ ...HEALTHY, script: "\nnode.id", ...trouble })?.line
@@ -182,21 +185,24 @@ Deno.test("code error: a logged error gets its cause: a wrong field, or a missin
       ...HEALTHY,
       lastError: { failure: { message, line }, entry: entry(fields) },
     });
-  assertEquals([
-    explain("got NaN", 2),
-    explain("got undefined", 4),
-    explain("", undefined, { type: "add", field: "value" }),
-  ], [{
-    message: 'got NaN. body.dleta is undefined: "add" only has body.delta',
-    line: 2,
-  }, {
-    message:
-      'got undefined. In line 2, body.dleta is undefined: "add" only has body.delta',
-    line: 4,
-  }, {
-    message: `'value' in the reply to "add" is a promise: add await`,
-    line: 4,
-  }]);
+  assertEquals(
+    [
+      explain("got NaN", 2),
+      explain("got undefined", 4),
+      explain("", undefined, { type: "add", field: "value" }),
+    ],
+    [{
+      message: 'got NaN. body.dleta is undefined: "add" only has body.delta',
+      line: 2,
+    }, {
+      message:
+        'got undefined. In line 2, body.dleta is undefined: "add" only has body.delta',
+      line: 4,
+    }, {
+      message: `'value' in the reply to "add" is a promise: add await`,
+      line: 4,
+    }],
+  );
 });
 
 Deno.test("code error: an uncaught error names its likely cause, and the only request's line", () => {
@@ -252,10 +258,10 @@ Deno.test("code error: a silent cas is told both of its replies", () => {
 });
 
 Deno.test("code error: fields are found in each way to read them, and may be those of a reply", () => {
-  const fields = new Map([["a", new Set(["type"])], [
-    "b",
-    new Set(["x", "y"]),
-  ]]);
+  const fields = new Map([
+    ["a", new Set(["type"])],
+    ["b", new Set(["x", "y"])],
+  ]);
   const find = (type: string, code: string) =>
     findWrongField(fields, `node.on("${type}", ${code})`)?.message;
   assertEquals([
@@ -405,12 +411,12 @@ Deno.test("log: an error gets the line of its stack, and the console is merged i
   }]);
   assertEquals(
     shown.map(({ text, line, level, isOwn }) => [text, line, level, isOwn]),
-    [["first", undefined, "error", false], ["own", undefined, "warn", true], [
-      "second",
-      4,
-      "error",
-      false,
-    ], ["2 requests timed out", undefined, "warn", false]],
+    [
+      ["first", undefined, "error", false],
+      ["own", undefined, "warn", true],
+      ["second", 4, "error", false],
+      ["2 requests timed out", undefined, "warn", false],
+    ],
   );
   assertEquals(lastError, {
     failure: { message: "second", line: 4, column: 2 },

@@ -83,11 +83,10 @@ Deno.test("shown: up to 20 valid timers are converted to the simulated time", ()
     { ...timer, isRequest: true },
     { ...timer, isRequest: 1 },
   ];
-  assertEquals(shownAs({ timers }).timers, [{
-    isRequest: true,
-    sinceMs: 90,
-    untilMs: 105,
-  }, { sinceMs: 90, untilMs: 105 }]);
+  assertEquals(shownAs({ timers }).timers, [
+    { isRequest: true, sinceMs: 90, untilMs: 105 },
+    { sinceMs: 90, untilMs: 105 },
+  ]);
   assertEquals(shownAs({ timers: Array(21).fill(timer) }).timers?.length, 20);
 });
 
@@ -103,10 +102,10 @@ Deno.test("shown: a replica shows its role and votes from the first term on", ()
     alert: false,
     replica: { lastIndex: 4 },
   });
-  assertEquals([
-    replica("preCandidate", 1, 2).shown,
-    replica("candidate", 1, 1).shown,
-  ], ["2 yes so far", "1 vote"]);
+  assertEquals(
+    [replica("preCandidate", 1, 2).shown, replica("candidate", 1, 1).shown],
+    ["2 yes so far", "1 vote"],
+  );
 });
 
 Deno.test("frame: a node is starting until it is ready, and a replica without a disk then joins", () => {
@@ -116,18 +115,24 @@ Deno.test("frame: a node is starting until it is ready, and a replica without a 
       ...context,
     }).nodes[0]!.state;
   const restarted = { incarnation: 2, ready: false };
-  assertEquals([
-    stateOf({}),
-    stateOf({}, {}, false),
-    stateOf({ incarnation: 0, state: "down" }),
-    stateOf(restarted),
-    stateOf({ ...restarted, state: "paused" }),
-  ], ["up", "starting", "starting", "starting", "paused"]);
-  assertEquals([
-    stateOf({}, { isReplicated: true }),
-    stateOf(restarted, { isReplicated: true }),
-    stateOf(restarted, { isReplicated: true, hasDisks: true }),
-  ], ["starting", "joining", "starting"]);
+  assertEquals(
+    [
+      stateOf({}),
+      stateOf({}, {}, false),
+      stateOf({ incarnation: 0, state: "down" }),
+      stateOf(restarted),
+      stateOf({ ...restarted, state: "paused" }),
+    ],
+    ["up", "starting", "starting", "starting", "paused"],
+  );
+  assertEquals(
+    [
+      stateOf({}, { isReplicated: true }),
+      stateOf(restarted, { isReplicated: true }),
+      stateOf(restarted, { isReplicated: true, hasDisks: true }),
+    ],
+    ["starting", "joining", "starting"],
+  );
 });
 
 Deno.test("frame: a request is lost if its node has restarted since, and no message of its client is in flight", () => {
@@ -135,9 +140,10 @@ Deno.test("frame: a request is lost if its node has restarted since, and no mess
   const isLost = (change: ReturnType<typeof done>, ...messages: object[]) =>
     createFrame(
       snapshot({
-        clients: [{ id: "c1", asks: operation() }, {
-          id: "c2",
-        }] as Snapshot["clients"],
+        clients: [
+          { id: "c1", asks: operation() },
+          { id: "c2" },
+        ] as Snapshot["clients"],
         interventions: [change],
         messages: messages.map((ends) => ({
           body: { type: "a" },
@@ -169,11 +175,10 @@ Deno.test("frame: a message is cut only in the direction that its receiver doesn
     messages,
   });
   const { flying, cuts, endMs } = createFrame(state, CONTEXT);
-  assertEquals([flying.map(({ isCut }) => isCut), cuts, endMs], [
-    [true, false, false],
-    [{ src: "n1", dest: "n0" }],
-    100,
-  ]);
+  assertEquals(
+    [flying.map(({ isCut }) => isCut), cuts, endMs],
+    [[true, false, false], [{ src: "n1", dest: "n0" }], 100],
+  );
   assertEquals(listServices(state, new Set(["seq-kv", "n0", "c1", "n7"])), [
     "n7",
     "seq-kv",
@@ -207,18 +212,22 @@ Deno.test("frame: only the changes that were made count, as the last partition o
     CONTEXT,
   );
   // Each delay comes after half of the remaining way.
-  assertEquals([partition, flying[0]!.delayed], [[["n0"]], {
-    atMs: 225,
-    part: 0.75,
-  }]);
+  assertEquals(
+    [partition, flying[0]!.delayed],
+    [[["n0"]], {
+      atMs: 225,
+      part: 0.75,
+    }],
+  );
 });
 
 Deno.test("frame: a pre-vote belongs to the term before the one that it asks about", () => {
-  const bodies = [{ term: "3" }, { term: 3 }, { term: 3, preVote: true }, {
-    term: 3,
-    preVote: true,
-    voteGranted: false,
-  }];
+  const bodies = [
+    { term: "3" },
+    { term: 3 },
+    { term: 3, preVote: true },
+    { term: 3, preVote: true, voteGranted: false },
+  ];
   assertEquals(bodies.map((body) => termOf({ type: "a", ...body })), [
     undefined,
     3,
@@ -245,9 +254,13 @@ Deno.test("asked: each of the user's requests has an operation of its own, and i
     { status: "info", error: "late", unanswered: "timeout" },
     { index: 7 },
   ] as const;
-  const others = [{ invokedAt: 9 }, { node: "n1" }, { process: "c10.0" }, {
-    f: "read",
-  }, { value: 3 }];
+  const others = [
+    { invokedAt: 9 },
+    { node: "n1" },
+    { process: "c10.0" },
+    { f: "read" },
+    { value: 3 },
+  ];
   const state = snapshot({
     interventions: [
       done({ kind: "crash" }),

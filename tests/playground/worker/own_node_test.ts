@@ -62,11 +62,10 @@ Deno.test("code: an error while it loads has its position, and the output before
   const { message, line, column, printed } = loadError(
     "console.log('a');\n  undeclared = 1;",
   );
-  assertEquals([message, line, column], [
-    "ReferenceError: undeclared is not defined",
-    2,
-    14,
-  ]);
+  assertEquals(
+    [message, line, column],
+    ["ReferenceError: undeclared is not defined", 2, 14],
+  );
   assertEquals(printed, [{
     atMs: 0,
     node: "",
@@ -100,20 +99,18 @@ Deno.test("globals: random numbers and dates come from the process, also through
     "console",
     createTimers(undefined),
   ) as unknown as typeof globalThis;
-  assertEquals([
-    own.Math.random(),
-    own.Math.max(1, 2),
-    own.globalThis.Math.random(),
-  ], [0.25, 2, 0.25]);
-  assertEquals([new own.Date().toISOString(), new own.Date(5).getTime()], [
-    "2020-01-01T00:00:01.000Z",
-    5,
-  ]);
-  assertEquals<unknown>([
-    own.self.console,
-    own.self.Map,
-    own.self.structuredClone(1),
-  ], ["console", Map, 1]);
+  assertEquals(
+    [own.Math.random(), own.Math.max(1, 2), own.globalThis.Math.random()],
+    [0.25, 2, 0.25],
+  );
+  assertEquals(
+    [new own.Date().toISOString(), new own.Date(5).getTime()],
+    ["2020-01-01T00:00:01.000Z", 5],
+  );
+  assertEquals<unknown>(
+    [own.self.console, own.self.Map, own.self.structuredClone(1)],
+    ["console", Map, 1],
+  );
 });
 
 Deno.test("globals: Date() without new returns the process's date as text", () => {
@@ -199,14 +196,14 @@ Deno.test("lockdown: the ways out are removed from the global object and its pro
   const eventTarget = { ...all(), addEventListener: 1, removeEventListener: 1 };
   const scope = Object.assign(Object.create(eventTarget), all(), { Map });
   lockDown(scope);
-  assertEquals([Object.keys(scope), Object.keys(eventTarget)], [["Map"], [
-    "addEventListener",
-    "removeEventListener",
-  ]]);
-  assertEquals([scope.addEventListener, scope.removeEventListener], [
-    undefined,
-    undefined,
-  ]);
+  assertEquals(
+    [Object.keys(scope), Object.keys(eventTarget)],
+    [["Map"], ["addEventListener", "removeEventListener"]],
+  );
+  assertEquals(
+    [scope.addEventListener, scope.removeEventListener],
+    [undefined, undefined],
+  );
 });
 
 Deno.test("code: a wrong restore is found, and the spare nodes print nothing", async () => {

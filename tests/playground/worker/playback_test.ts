@@ -34,21 +34,19 @@ Deno.test("Playback: reruns only to go back, and reports each line once", async 
   const { steps } = playback.simulation;
   const { trace, log } = structuredClone(seen);
   await playback.goTo({ atMs: 150, step: steps });
-  assertEquals([seen.starts, trace.length], [
-    1,
-    playback.simulation.snapshot().events,
-  ]);
+  assertEquals(
+    [seen.starts, trace.length],
+    [1, playback.simulation.snapshot().events],
+  );
   await playback.goTo({ step: steps - 1 });
   assertEquals([seen.starts, playback.simulation.steps], [2, steps - 1]);
   await playback.goTo({ atMs: 10 });
   assertEquals(playback.simulation.nowMs, 10);
   assert(log.length > 0);
-  assertEquals([playback.trace, seen.trace, playback.log, seen.log], [
-    trace,
-    trace,
-    log,
-    log,
-  ]);
+  assertEquals(
+    [playback.trace, seen.trace, playback.log, seen.log],
+    [trace, trace, log, log],
+  );
 });
 
 Deno.test("Playback: an intervention discards the future, unless it fails", async () => {

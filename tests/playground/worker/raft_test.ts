@@ -219,28 +219,33 @@ Deno.test("raft: an answer is a decision the first time, and a vote only while t
     conflictIndex: 0,
   };
   const counting = { votes: 1 };
-  assertEquals([
-    isDecision(counting, {}, vote),
-    isDecision(counting, NO),
-    isDecision({}, refusal),
-    isDecision({}, refusal, ...Array(1000).fill({}), refusal),
-  ], [true, true, true, true]);
-  assertEquals([
-    isDecision(counting, vote, vote),
-    isDecision({}, vote),
-    isDecision(counting, { ...vote, term: 3 }),
-    isDecision(counting, { ...vote, preVote: true }),
-    isDecision({}, refusal, refusal),
-  ], [false, false, false, false, false]);
+  assertEquals(
+    [
+      isDecision(counting, {}, vote),
+      isDecision(counting, NO),
+      isDecision({}, refusal),
+      isDecision({}, refusal, ...Array(1000).fill({}), refusal),
+    ],
+    [true, true, true, true],
+  );
+  assertEquals(
+    [
+      isDecision(counting, vote, vote),
+      isDecision({}, vote),
+      isDecision(counting, { ...vote, term: 3 }),
+      isDecision(counting, { ...vote, preVote: true }),
+      isDecision({}, refusal, refusal),
+    ],
+    [false, false, false, false, false],
+  );
 });
 
 Deno.test("raft: an entry is described by its command", () => {
-  const commands = [{ type: "write", key: "a", value: 1 }, {
-    type: "cas",
-    key: 0,
-    from: 1,
-    to: 2,
-  }, { type: "read", key: 0 }];
+  const commands = [
+    { type: "write", key: "a", value: 1 },
+    { type: "cas", key: 0, from: 1, to: 2 },
+    { type: "read", key: 0 },
+  ];
   assertEquals(
     [
       { term: 1 },
@@ -262,10 +267,14 @@ Deno.test("raft: an entry is described by its command", () => {
 });
 
 Deno.test("raft: a log marks a request that it has twice, and a node that is down shows its disk", () => {
-  const commands = [undefined, undefined, ["a", 1], ["a", 2], ["b", 1], [
-    "a",
-    1,
-  ]];
+  const commands = [
+    undefined,
+    undefined,
+    ["a", 1],
+    ["a", 2],
+    ["b", 1],
+    ["a", 1],
+  ];
   const entries = commands.map((id, index) => ({
     index,
     entry: {

@@ -30,22 +30,21 @@ Deno.test("recorder: it knows who has sent which types and fields, up to a line"
     send(5, 5, "n1", "n0", { type: "error", in_reply_to: 1 }),
     send(6, 6, "n1", "n0", { type: "tick", a: 1 }),
   );
-  assertEquals([
-    recorder.types(7).sort(),
-    recorder.nodeTypes(7),
-    recorder.oneWayTypes(7),
-    [...recorder.endpoints(4)],
-  ], [["add", "read", "sync", "tick"], ["tick", "read", "sync"], ["tick"], [
-    "c0",
-    "n0",
-    "c1",
-    "lin-kv",
-  ]]);
-  assertEquals([
-    recorder.nodeTypes(3),
-    recorder.oneWayTypes(2),
-    recorder.hasPeers(),
-  ], [["tick"], [], true]);
+  assertEquals(
+    [recorder.types(7).sort(), recorder.nodeTypes(7), recorder.oneWayTypes(7), [
+      ...recorder.endpoints(4),
+    ]],
+    [
+      ["add", "read", "sync", "tick"],
+      ["tick", "read", "sync"],
+      ["tick"],
+      ["c0", "n0", "c1", "lin-kv"],
+    ],
+  );
+  assertEquals(
+    [recorder.nodeTypes(3), recorder.oneWayTypes(2), recorder.hasPeers()],
+    [["tick"], [], true],
+  );
   assertEquals(
     [...recorder.fields()].map(([type, names]) => `${type}: ${[...names]}`),
     [
@@ -123,11 +122,14 @@ Deno.test("recorder: the stored number is that of the first key, until another o
     2,
     3,
   ]);
-  assertEquals([recorder.stored(7), recorder.stored(8)], [undefined, {
-    store: "lin-kv",
-    key: "a",
-    value: 1,
-  }]);
+  assertEquals(
+    [recorder.stored(7), recorder.stored(8)],
+    [undefined, {
+      store: "lin-kv",
+      key: "a",
+      value: 1,
+    }],
+  );
 });
 
 Deno.test("recorder: the table has the latest messages with their fates, and the start of their bodies", () => {
@@ -149,30 +151,38 @@ Deno.test("recorder: the table has the latest messages with their fates, and the
     all,
     rows[0]!.body.length,
   ], [
-    [["on its way", undefined], ["lost", "loss"], ["garbled", undefined], [
-      "arrived",
-      "3 times",
-    ]],
+    [
+      ["on its way", undefined],
+      ["lost", "loss"],
+      ["garbled", undefined],
+      ["arrived", "3 times"],
+    ],
     4,
     4,
     161,
   ]);
-  assertEquals([
-    recorder.messages(3, "", 2).rows.map(({ m }) => m),
-    recorder.messages(3, "", 2).found,
-  ], [[2, 1], 3]);
+  assertEquals(
+    [
+      recorder.messages(3, "", 2).rows.map(({ m }) => m),
+      recorder.messages(3, "", 2).found,
+    ],
+    [[2, 1], 3],
+  );
   assertEquals(
     ["way", "LOSS", "3 times", "lost way"].map((filter) =>
       recorder.messages(10, filter, 9).found
     ),
     [1, 1, 1, 0],
   );
-  assertEquals([
-    recorder.message(6, 0)?.endedMs,
-    recorder.message(6, 0)?.why,
-    recorder.message(3, 3),
-    recorder.message(4, 3)?.body.length,
-  ], [6, "twice", undefined, 222]);
+  assertEquals(
+    [
+      recorder.message(6, 0)?.endedMs,
+      recorder.message(6, 0)?.why,
+      recorder.message(3, 3),
+      recorder.message(4, 3)?.body.length,
+    ],
+    [6, "twice", undefined, 222],
+  );
   assertEquals([recorder.hasLosses(9), recorder.hasLosses(10)], [false, true]);
 });
 
@@ -248,10 +258,12 @@ Deno.test("recorder: it finds the reply of an operation, and the last message at
 });
 
 Deno.test("recorder: faults have a description, and last until they heal", () => {
-  const faults = [["partition"], ["busy", "n0"], ["drift", "n0"], [
-    "crash",
-    "n1",
-  ]].map(([kind, node], fault) => ({
+  const faults = [
+    ["partition"],
+    ["busy", "n0"],
+    ["drift", "n0"],
+    ["crash", "n1"],
+  ].map(([kind, node], fault) => ({
     t: fault,
     e: "fault",
     fault,
@@ -262,11 +274,12 @@ Deno.test("recorder: faults have a description, and last until they heal", () =>
     record(...faults, { t: 9, e: "heal", fault: 1 }).faults().map((
       { text, fromMs, untilMs },
     ) => [text, fromMs, untilMs]),
-    [["partition", 0, Infinity], ["n0 is slow", 1, 9], [
-      "clock rate of n0",
-      2,
-      Infinity,
-    ], ["crash of n1", 3, Infinity]],
+    [
+      ["partition", 0, Infinity],
+      ["n0 is slow", 1, 9],
+      ["clock rate of n0", 2, Infinity],
+      ["crash of n1", 3, Infinity],
+    ],
   );
 });
 
@@ -302,12 +315,10 @@ Deno.test("recorder: requests end with their reply or their process, in the char
   assertEquals(recorder.chart(1, 10).most, 1);
   const times = (lines: number, most: number) =>
     recorder.excerpt(lines, most).lines.map((line) => JSON.parse(line).t);
-  assertEquals([
-    times(10, 1),
-    times(10, 2),
-    times(5, 1),
-    recorder.excerpt(10, 2).fromMs,
-  ], [[3, 7, 8, 10], [3, 6, 7, 8, 9, 10], [1, 2, 3, 4, 5], 9]);
+  assertEquals(
+    [times(10, 1), times(10, 2), times(5, 1), recorder.excerpt(10, 2).fromMs],
+    [[3, 7, 8, 10], [3, 6, 7, 8, 9, 10], [1, 2, 3, 4, 5], 9],
+  );
 });
 
 Deno.test("recorder: a diagram keeps the earlier messages that define a lane, or are still in flight", () => {
@@ -340,10 +351,10 @@ Deno.test("chart: each section keeps its peak and its last value, and more than 
     change(50, 4),
     change(51, 3),
   ], 2400);
-  assertEquals([curves[0]!.points.join(" "), most], [
-    "0,0 10,5 15,2 50,4 60,3 2400,3",
-    5,
-  ]);
+  assertEquals(
+    [curves[0]!.points.join(" "), most],
+    ["0,0 10,5 15,2 50,4 60,3 2400,3", 5],
+  );
   const chart = (count: number) =>
     createChart(
       Array.from({ length: count }, (_, i) => change(1, 1, `n${i}`)),
@@ -367,11 +378,10 @@ Deno.test("diagram: it fills the width, unless the lanes would be too close", ()
         drawDiagram({ lines, fromMs: 0 }, ["a"], lanes, width),
       )![1],
     );
-  assertEquals([
-    widthFor(10) === widthFor(20),
-    widthFor(900) <= 900,
-    widthFor(900) > 750,
-  ], [true, true, true]);
+  assertEquals(
+    [widthFor(10) === widthFor(20), widthFor(900) <= 900, widthFor(900) > 750],
+    [true, true, true],
+  );
 });
 
 /** Draws the last `most` of the first `events` lines of a run of Raft with a client and a store. */
@@ -420,11 +430,10 @@ Deno.test("diagram: only those that have sent or received get a lane, and client
     [...drawTrace(trace, { clients }).matchAll(/data-lane="(.*?)"/g)].map((
       [, id],
     ) => id).sort();
-  assertEquals([lanesWith(false), lanesWith(true)], [["lin-kv", "n0"], [
-    "c1",
-    "lin-kv",
-    "n0",
-  ]]);
+  assertEquals(
+    [lanesWith(false), lanesWith(true)],
+    [["lin-kv", "n0"], ["c1", "lin-kv", "n0"]],
+  );
 });
 
 Deno.test("diagram: it has the first wrong answer while that is among its events", () => {
@@ -472,9 +481,13 @@ Deno.test("recorder: a pre-vote has a type of its own, and a filter for it finds
 });
 
 Deno.test("recorder: a number in a filter matches neither a part of another number, nor the id of a message", () => {
-  const bodies = [{ a: 12 }, { a: 123 }, { a: 312 }, { msg_id: 12 }, {
-    in_reply_to: 12,
-  }];
+  const bodies = [
+    { a: 12 },
+    { a: 123 },
+    { a: 312 },
+    { msg_id: 12 },
+    { in_reply_to: 12 },
+  ];
   const recorder = record(
     ...bodies.map((body, m) =>
       send(0, m, "n0", "n10", { type: "x12y", ...body })
@@ -522,11 +535,10 @@ Deno.test("step: its first cause is described, with what was sent", () => {
     describe({ e: "fault", kind: "loss" }),
     describe({ e: "fault", kind: "crash", node: "n0" }),
     describe({ e: "heal" }),
-    describe({ e: "end", node: "n0", how: "cancelled" }, {
-      e: "end",
-      node: "n1",
-      how: "reaped",
-    }),
+    describe(
+      { e: "end", node: "n0", how: "cancelled" },
+      { e: "end", node: "n1", how: "reaped" },
+    ),
     describe(recv(0, 2), lost(0, 3, ""), lost(0, 4, "")),
     describe({ e: "rpc" }, { e: "complete" }),
     describe(recv(0, 99)),

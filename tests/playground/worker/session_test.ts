@@ -55,11 +55,14 @@ Deno.test("session: a call before the first run fails, and doesn't block later o
     session.load(run, { atMs: 100 }, undefined),
     session.hash(),
   ]);
-  assertEquals([clients, endMs, hash], [
-    ["c1"],
-    17_200,
-    (await new Simulation(toSimulationOptions(run)).run()).hash,
-  ]);
+  assertEquals(
+    [clients, endMs, hash],
+    [
+      ["c1"],
+      17_200,
+      (await new Simulation(toSimulationOptions(run)).run()).hash,
+    ],
+  );
 });
 
 Deno.test("session: the code shows data once it knows its id, and its output is kept once, up to the current step", async () => {
@@ -96,11 +99,10 @@ Deno.test("session: an error in a handler stops the advance, is in one frame, an
     'node.on("echo", () => {\nthrow new Error("Oops");\n});',
   );
   const { hasError, nowMs } = await session.advance(1000);
-  assertEquals([hasError, nowMs < 300, (await session.back()).hasError], [
-    true,
-    true,
-    false,
-  ]);
+  assertEquals(
+    [hasError, nowMs < 300, (await session.back()).hasError],
+    [true, true, false],
+  );
   await session.step();
   const { codeError } = await session.panels({});
   assertEquals(codeError?.line, 3);
@@ -132,10 +134,10 @@ Deno.test("session: a change before an uncaught error forgets it, as it may not 
   };
   await session.seek({ atMs: 100 });
   session.noteUncaughtError("Oops");
-  assertEquals([await errorAfterChangeAt(100), await errorAfterChangeAt(99)], [
-    100,
-    undefined,
-  ]);
+  assertEquals(
+    [await errorAfterChangeAt(100), await errorAfterChangeAt(99)],
+    [100, undefined],
+  );
 });
 
 Deno.test("session: 150 messages in flight for each node are a flood, but only once", async () => {
@@ -175,30 +177,33 @@ Deno.test("session: a run that plays stops at its first wrong answer, also the n
   const outcome = async () =>
     (await session.panels({})).verdicts.find(({ name }) => name === "echo")
       ?.outcome;
-  assertEquals([await outcome(), (await session.panels({})).breaks], [
-    "broken",
-    false,
-  ]);
+  assertEquals(
+    [await outcome(), (await session.panels({})).breaks],
+    ["broken", false],
+  );
   const { diagram } = await session.panels({
     drawing: { most: 20, width: 400, clients: true },
   });
   assertStringIncludes(diagram!, "Wrong echo");
-  assertEquals([(await session.back()).broken, await outcome()], [
-    [],
-    undefined,
-  ]);
-  assertEquals([
-    (await session.advance(1200)).step,
-    (await session.advance(1200)).nowMs,
-  ], [step, 1200]);
+  assertEquals(
+    [(await session.back()).broken, await outcome()],
+    [[], undefined],
+  );
+  assertEquals(
+    [(await session.advance(1200)).step, (await session.advance(1200)).nowMs],
+    [step, 1200],
+  );
 });
 
 Deno.test("session: after a jump, the panels ask for the search, and a change before the wrong answer forgets it", async () => {
   using session = await start(WRONG);
-  assertEquals([
-    (await session.seek({ atMs: 1200 })).broken,
-    (await session.panels({})).breaks,
-  ], [[], true]);
+  assertEquals(
+    [
+      (await session.seek({ atMs: 1200 })).broken,
+      (await session.panels({})).breaks,
+    ],
+    [[], true],
+  );
   const { nowMs } = await session.goToBreak();
   assertEquals(
     (await session.intervene({ kind: "clock", node: "n0", rate: 2 })).frame
@@ -250,19 +255,14 @@ Deno.test("session: a run that is loaded at an event describes it, and the panel
   await session.intervene({ kind: "drop", message: m });
   const { changed, hasLosses, messages, log, logs, chart, remark, diagram } =
     await session.panels(query);
-  assertEquals([changed, hasLosses, (await session.message(m))?.fate], [
-    ["echo c1 → n0"],
-    true,
-    "lost",
-  ]);
-  assertEquals([
-    messages,
-    log,
-    logs,
-    chart,
-    remark,
-    diagram?.includes('data-lane="c1"'),
-  ], [...Array(5).fill(undefined), false]);
+  assertEquals(
+    [changed, hasLosses, (await session.message(m))?.fate],
+    [["echo c1 → n0"], true, "lost"],
+  );
+  assertEquals(
+    [messages, log, logs, chart, remark, diagram?.includes('data-lane="c1"')],
+    [...Array(5).fill(undefined), false],
+  );
 });
 
 Deno.test("a longer run is a whole multiple of the first, with the same rate of requests", () => {
@@ -325,17 +325,23 @@ Deno.test("steps: the search for an event ends after 100 steps, that for a decis
     await move(run);
     return run.state.steps;
   };
-  assertEquals([
-    await stepsAfter(stepToEvent, silentRun(7)),
-    await stepsAfter(stepToDecision, silentRun(7)),
-    await stepsAfter(stepToEvent, silentRun(7, 9)),
-  ], [107, 507, 9]);
-  assertEquals([
-    await rewindToDecision(silentRun(507)),
-    await rewindToDecision(silentRun(7)),
-    eventBefore(silentRun(7)),
-    eventBefore(silentRun(0)),
-  ], [7, 0, 0, 0]);
+  assertEquals(
+    [
+      await stepsAfter(stepToEvent, silentRun(7)),
+      await stepsAfter(stepToDecision, silentRun(7)),
+      await stepsAfter(stepToEvent, silentRun(7, 9)),
+    ],
+    [107, 507, 9],
+  );
+  assertEquals(
+    [
+      await rewindToDecision(silentRun(507)),
+      await rewindToDecision(silentRun(7)),
+      eventBefore(silentRun(7)),
+      eventBefore(silentRun(0)),
+    ],
+    [7, 0, 0, 0],
+  );
 });
 
 Deno.test("session: a survey leaves a run alone that has moved, and one without time finds nothing", async () => {

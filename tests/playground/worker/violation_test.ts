@@ -83,10 +83,10 @@ Deno.test("headline: a node without progress has errors, an empty handler, or pe
   const kind = "no-progress";
   assertEquals([
     summary({ kind }, { code: 13, error: "13: oops" }),
-    summary({ kind }, {
-      unanswered: "empty-handler",
-      request: { type: "add" },
-    }),
+    summary(
+      { kind },
+      { unanswered: "empty-handler", request: { type: "add" } },
+    ),
     summary({ kind }, { request: { type: "add" } }),
     summary({ kind, nodes: ["n0", "n1"] }),
     summary({ kind, nodes: ["n0", "n1", "n2"] }),
@@ -173,9 +173,12 @@ Deno.test("violation: an outage explains timeouts and unavailability, but no oth
     nodes: ["n0", "n1", "n2"],
     period: { fromMs: 100, untilMs: 201 },
   };
-  const entries = [{}, { code: 11 }, { code: 13 }, {
-    unanswered: "empty-handler",
-  }] as const;
+  const entries = [
+    {},
+    { code: 11 },
+    { code: 13 },
+    { unanswered: "empty-handler" },
+  ] as const;
   assertEquals(
     entries.map((entry) =>
       describeViolation(violation(facts), [operation(entry)]).seenMs
@@ -269,10 +272,12 @@ Deno.test("advice: on stores, it names Gyre's function or the lesson", () => {
 });
 
 Deno.test("advice: on a conflict, it names the error that a confirmed operation should have got", () => {
-  const lists = [[operation({ f: "cas" })], [operation()], [
-    operation(),
-    operation(),
-  ], [operation({ status: "info" })]];
+  const lists = [
+    [operation({ f: "cas" })],
+    [operation()],
+    [operation(), operation()],
+    [operation({ status: "info" })],
+  ];
   assertEquals(lists.map((operations) => advice("conflict", { operations })), [
     "A node must refuse such a cas: with error 22, or with error 20 if the key doesn’t exist",
     "n1 must answer with error 20 if the key doesn't exist",
@@ -313,11 +318,10 @@ Deno.test("verdicts: the first violation of each check comes first, then other f
     })),
     { name: broken, isOwn: false, outcome: "broken", text: "`a`", said: "a" },
   ]);
-  assertEquals([verdicts[5]?.name, verdicts[5]?.outcome, verdicts.length], [
-    kept,
-    "holds",
-    4 + Object.keys(INVARIANTS).length,
-  ]);
+  assertEquals(
+    [verdicts[5]?.name, verdicts[5]?.outcome, verdicts.length],
+    [kept, "holds", 4 + Object.keys(INVARIANTS).length],
+  );
 });
 
 Deno.test("remark: only confirmed additions that the last final read lacks count as lost", () => {

@@ -83,9 +83,8 @@ test("serve: a signal closes the connection, with the exit code 0", async () => 
     log: (level, text) => logged.push(`${level}: ${text}`),
   });
   await received;
-  assertEquals([code, logged.at(-1), listeners.size], [
-    0,
-    "info: stopped at SIGINT",
-    0,
-  ]);
+  assertEquals(
+    [code, logged.at(-1), listeners.size],
+    [0, "info: stopped at SIGINT", 0],
+  );
 });

@@ -21,11 +21,10 @@ Deno.test("endpoint: only a request has a subject for the notice that nobody rec
   const { client, endpoint, received } = await opened();
   endpoint.send("a", { dest: "n2", msgId: undefined });
   endpoint.send("b", { dest: "n2", msgId: 7 });
-  assertEquals(client.take(), [{ subject: "gyre.n2.n1", text: "a" }, {
-    subject: "gyre.n2.n1",
-    text: "b",
-    reply: "gyre.n1.n2.7",
-  }]);
+  assertEquals(client.take(), [
+    { subject: "gyre.n2.n1", text: "a" },
+    { subject: "gyre.n2.n1", text: "b", reply: "gyre.n1.n2.7" },
+  ]);
   client.deliver("gyre.n1.n2.7");
   assertEquals(received.map((line) => JSON.parse(line)), [{
     src: "n2",

@@ -84,11 +84,14 @@ test("login: certificates and credentials come from files", () => {
     NATS_KEY: file("c"),
     NATS_CREDS: file("d"),
   });
-  assertEquals([login.tls, login.credentials], [{
-    ca: "a",
-    cert: "b",
-    key: "c",
-  }, "d"]);
+  assertEquals(
+    [login.tls, login.credentials],
+    [{
+      ca: "a",
+      cert: "b",
+      key: "c",
+    }, "d"],
+  );
   assertEquals(fromEnv({ NATS_CA: file("") }).tls, {});
   assertThrows(
     () => fromEnv({ NATS_CA: `${folder}/missing` }),

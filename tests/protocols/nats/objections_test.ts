@@ -62,9 +62,11 @@ Deno.test("objections: a recovery in progress allows no other journal for the sa
     );
   }
   for (
-    const change of [{ journal: undefined }, { source: undefined }, {
-      spent: { k: 1 },
-    }]
+    const change of [
+      { journal: undefined },
+      { source: undefined },
+      { spent: { k: 1 } },
+    ]
   ) {
     assertEquals(
       objection({ recoverFrom: source }, { ...theirs, ...change }),

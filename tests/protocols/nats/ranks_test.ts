@@ -32,11 +32,10 @@ const Y = { ids: "n1", cluster: "y" };
 
 Deno.test("conflicts: launchers of the same age are ordered by their names", () => {
   const [a, b] = [{ startedAt: 1, owner: "a" }, { startedAt: 1, owner: "b" }];
-  assertEquals([isOlder(a, b), isOlder(b, a), isOlder(a, a)], [
-    true,
-    false,
-    false,
-  ]);
+  assertEquals(
+    [isOlder(a, b), isOlder(b, a), isOlder(a, a)],
+    [true, false, false],
+  );
   assert(isOlder(b, { ...a, startedAt: 2 }));
 });
 

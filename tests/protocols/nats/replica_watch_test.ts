@@ -54,18 +54,14 @@ Deno.test("replica watch: a reason to wait is logged once, when it has lasted a 
     launcher.time.ms += ms;
     return launcher.report({ waiting }).join();
   };
-  assertEquals([after(0, "a"), after(999, "a"), after(1, "a"), after(1, "a")], [
-    "",
-    "",
-    "a",
-    "",
-  ]);
-  assertEquals([after(0, "b"), after(1000, "b"), after(0), after(1000)], [
-    "",
-    "b",
-    "",
-    "",
-  ]);
+  assertEquals(
+    [after(0, "a"), after(999, "a"), after(1, "a"), after(1, "a")],
+    ["", "", "a", ""],
+  );
+  assertEquals(
+    [after(0, "b"), after(1000, "b"), after(0), after(1000)],
+    ["", "b", "", ""],
+  );
 });
 
 Deno.test("replica watch: each new leader and term is logged", () => {
@@ -108,7 +104,10 @@ Deno.test("replica watch: a member that is no founder has rejoined once it has a
 Deno.test("replica watch: only the end of a journal's failure is logged", () => {
   using launcher = watching();
   const failing = { journalError: "full" };
-  assertEquals([failing, failing, {}, {}].map(launcher.report), [[], [], [
-    "can use its journal again",
-  ], []]);
+  assertEquals([failing, failing, {}, {}].map(launcher.report), [
+    [],
+    [],
+    ["can use its journal again"],
+    [],
+  ]);
 });

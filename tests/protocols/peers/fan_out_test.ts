@@ -63,10 +63,13 @@ Deno.test("rpcAll resolves with all replies in order, or fails at the first erro
   await ok("n2");
   await fail("n3", 11);
   assertEquals(node.pendingCount, 0);
-  assertEquals([failing.error?.code, failing.error?.message], [
-    0, // n2 has handled it
-    "1 of 3 nodes failed, but 3 must succeed: n3 fails",
-  ]);
+  assertEquals(
+    [failing.error?.code, failing.error?.message],
+    [
+      0, // n2 has handled it
+      "1 of 3 nodes failed, but 3 must succeed: n3 fails",
+    ],
+  );
   await ok("n4");
   assertEquals(node.stats().late, 1);
   assertEquals(await rpcAll(node, [], body), []);
@@ -189,11 +192,10 @@ Deno.test("rpcHedged asks the next node after an error or `hedgeMs`, and takes t
   await test.advance(1);
   assertEquals(asked(), ["n5"]);
   await ok("n2");
-  assertEquals([outcome.value?.from, node.pendingCount, test.clock.timers], [
-    "n2",
-    0,
-    0,
-  ]);
+  assertEquals(
+    [outcome.value?.from, node.pendingCount, test.clock.timers],
+    ["n2", 0, 0],
+  );
 
   const quick = watch(rpcHedged(node, NODES, body));
   await ok("n2");
@@ -219,10 +221,10 @@ Deno.test("an abort ends rpcAll, rpcQuorum and rpcHedged with all their RPCs, an
     rpcQuorum(node, NODES, body, 1, { timeoutMs: 1000, deadline: 300 }),
   );
   await test.advance(300);
-  assertEquals([late.error?.code, test.messages.at(-1)!.body.deadline_ms], [
-    0,
-    300,
-  ]);
+  assertEquals(
+    [late.error?.code, test.messages.at(-1)!.body.deadline_ms],
+    [0, 300],
+  );
 
   const controller = new AbortController();
   const { signal } = controller;

@@ -41,11 +41,10 @@ function setUp({ state = [] as number[], isKnown = true } = {}) {
 }
 
 Deno.test("GossipLink: a batch is urgent if more updates wait", () => {
-  assertEquals(setUp().send(1, 2, 3), [{
-    batch: 0,
-    delta: [1, 2],
-    urgent: true,
-  }, { batch: 1, delta: [3] }]);
+  assertEquals(setUp().send(1, 2, 3), [
+    { batch: 0, delta: [1, 2], urgent: true },
+    { batch: 1, delta: [3] },
+  ]);
 });
 
 Deno.test("GossipLink: greets an unknown peer before a large state, and then sends ten batches at a time", () => {
@@ -76,12 +75,10 @@ Deno.test("GossipLink: repeats one merged batch under one number, and keeps the 
   send(2, 3);
   link.queue([4]);
   const merged = [{ batch: 3, delta: [1, 2], urgent: true }];
-  assertEquals([retry(), retry(), retry(), link.isUnreachable], [
-    merged,
-    merged,
-    merged,
-    false,
-  ]);
+  assertEquals(
+    [retry(), retry(), retry(), link.isUnreachable],
+    [merged, merged, merged, false],
+  );
   assertEquals([retry(), link.isUnreachable], [merged, true]);
   link.receiveAcks([3]);
   assertEquals(sent(), [{ batch: 4, delta: [3, 4] }]);
@@ -90,11 +87,14 @@ Deno.test("GossipLink: repeats one merged batch under one number, and keeps the 
 Deno.test("GossipLink: gives up a half-sent state if the peer is silent", () => {
   const { link, send, retry } = setUp({ state: range(22) });
   send();
-  assertEquals([retry(), link.unacknowledgedCount], [[{
-    batch: 10,
-    delta: undefined,
-    urgent: true,
-  }], 1]);
+  assertEquals(
+    [retry(), link.unacknowledgedCount],
+    [[{
+      batch: 10,
+      delta: undefined,
+      urgent: true,
+    }], 1],
+  );
 });
 
 Deno.test("GossipLink: a former peer is probed without updates", () => {
@@ -129,12 +129,15 @@ Deno.test("GossipLink: a peer's restart clears the link, and an empty state is n
 Deno.test("GossipLink: an update takes acknowledgements along, and cancels their timer", () => {
   const { link, clock, send } = setUp();
   link.acknowledge(5, 50);
-  assertEquals([send(1), clock.timers], [[{
-    batch: 0,
-    delta: [1],
-    acks: [5],
-    of: 2,
-  }], 0]);
+  assertEquals(
+    [send(1), clock.timers],
+    [[{
+      batch: 0,
+      delta: [1],
+      acks: [5],
+      of: 2,
+    }], 0],
+  );
 });
 
 Deno.test("GossipLink: an update may have more parts than a call can have arguments", () => {

@@ -420,12 +420,21 @@ Deno.test("all nodes have all updates within 2 s after a partition, and keep non
   const topologies = [star(), star({ hubDelayMs: 800, leafDelayMs: 300 })];
   for (const [i, drops] of everyNth(3, partitions).entries()) {
     for (const topology of byForm([topologies[i % 2]!], topologies)) {
-      const { knownAt, unacknowledged } = await measure({ topology }, {
-        operations: 800,
-        faults: [
-          { kind: "partition", at: 2000, until: 7900, shape: "halves", drops },
-        ],
-      });
+      const { knownAt, unacknowledged } = await measure(
+        { topology },
+        {
+          operations: 800,
+          faults: [
+            {
+              kind: "partition",
+              at: 2000,
+              until: 7900,
+              shape: "halves",
+              drops,
+            },
+          ],
+        },
+      );
       assert(knownAt.at(-1)! <= 7900 + 1800, `${i}: ${knownAt.at(-1)}`);
       assertEquals(new Set(unacknowledged), new Set([0]));
     }
@@ -433,17 +442,20 @@ Deno.test("all nodes have all updates within 2 s after a partition, and keep non
 });
 
 Deno.test("with two hubs, updates spread while one hub is partitioned", async () => {
-  const { heardAt } = await measure({ topology: star({ hubs: 2 }) }, {
-    nodes: 5,
-    operations: 800,
-    faults: [{
-      kind: "partition",
-      at: 0,
-      until: 7900,
-      shape: "single",
-      drops: partitionDrops("single", ["n0", "n1", "n2", "n3", "n4"]),
-    }],
-  });
+  const { heardAt } = await measure(
+    { topology: star({ hubs: 2 }) },
+    {
+      nodes: 5,
+      operations: 800,
+      faults: [{
+        kind: "partition",
+        at: 0,
+        until: 7900,
+        shape: "single",
+        drops: partitionDrops("single", ["n0", "n1", "n2", "n3", "n4"]),
+      }],
+    },
+  );
   // Updates from nodes other than n0 have reached all nodes except n0.
   let others = 0;
   for (const at of heardAt) {
@@ -454,10 +466,10 @@ Deno.test("with two hubs, updates spread while one hub is partitioned", async ()
 });
 
 Deno.test("while a peer is unreachable, kept updates and message sizes stay bounded; then it gets all", async () => {
-  const { test, gossip, told, ack, tell, set } = setUp({ maxParts: 10 }, {
-    nodeId: "n2",
-    nodeIds: ["n1", "n2"],
-  });
+  const { test, gossip, told, ack, tell, set } = setUp(
+    { maxParts: 10 },
+    { nodeId: "n2", nodeIds: ["n1", "n2"] },
+  );
   let most = 0;
   let longest = 0;
   const toNeighbour = () => {
@@ -568,9 +580,10 @@ Deno.test("an update is not acknowledged if `merge` throws", async () => {
 });
 
 Deno.test("another node replaces an unreachable hub until the hub replies", async () => {
-  const { test, gossip, told, ack, tell, epoch } = setUp({ retryMs: 1000 }, {
-    nodeId: "n3",
-  });
+  const { test, gossip, told, ack, tell, epoch } = setUp(
+    { retryMs: 1000 },
+    { nodeId: "n3" },
+  );
   const to = (dest: string) => told().filter(([one]) => one === dest);
   gossip.add([1]);
   await test.advance(4000);

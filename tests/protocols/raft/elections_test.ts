@@ -34,12 +34,10 @@ Deno.test("elections: a log's last term counts before its length", () => {
       lastLogTerm,
       lastLogIndex,
     }).votedFor;
-  assertEquals([vote(3, 1), vote(1, 9), vote(2, 1), vote(2, 2)], [
-    A,
-    undefined,
-    undefined,
-    A,
-  ]);
+  assertEquals(
+    [vote(3, 1), vote(1, 9), vote(2, 1), vote(2, 2)],
+    [A, undefined, undefined, A],
+  );
 });
 
 Deno.test("elections: a term with a known leader gets neither votes nor pre-votes", () => {
@@ -74,10 +72,10 @@ Deno.test("elections: only a follower without a leader hurries, after a pre-vote
       ...fields,
     }).electionTicksLeft;
   assertEquals([ticksLeft(9), ticksLeft(10), ticksLeft(25)], [6, 0, 5]);
-  assertEquals([
-    ticksLeft(10, { preVote: false }),
-    ticksLeft(10, { lastLogTerm: 2 }),
-  ], [5, 5]);
+  assertEquals(
+    [ticksLeft(10, { preVote: false }), ticksLeft(10, { lastLogTerm: 2 })],
+    [5, 5],
+  );
 });
 
 Deno.test("elections: a pre-candidate ignores a rival that it refuses, and a grant for another term", () => {
@@ -133,11 +131,10 @@ Deno.test("elections: a deposed leader forgets its followers, reads and transfer
   raft.hear("appendEntriesReply", { round: 1 }).read();
   raft.transferLeadership(C);
   raft.hear("appendEntries", { term: 2 });
-  assertEquals([raft.progress.size, raft.reads, raft.ready().reads], [
-    0,
-    [],
-    [],
-  ]);
+  assertEquals(
+    [raft.progress.size, raft.reads, raft.ready().reads],
+    [0, [], []],
+  );
   assertEquals(raft.propose("x"), undefined);
   raft.transferLeadership(C);
   assertEquals(raft.elected().propose("x"), 3);
@@ -149,8 +146,8 @@ Deno.test("elections: a transfer to a member blocks commands and admissions for 
   assertEquals(raft.propose("x"), 2);
   raft.transferLeadership(C);
   raft.admit("c/1");
-  assertEquals([raft.wait(9).propose("x"), raft.wait(1).propose("x")], [
-    undefined,
-    3,
-  ]);
+  assertEquals(
+    [raft.wait(9).propose("x"), raft.wait(1).propose("x")],
+    [undefined, 3],
+  );
 });

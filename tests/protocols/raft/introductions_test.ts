@@ -123,10 +123,10 @@ Deno.test("introductions: an unused founder moves, as a new member, to another c
   await introduce("n1", { founders });
   await introduce("n1", { founders, hasLeader: true });
   await introduce("n3", { founders: OTHERS });
-  assertEquals([clusterOf(test.node), raftOf(test.node)!.id], [
-    clusterIdOf(founders),
-    id,
-  ]);
+  assertEquals(
+    [clusterOf(test.node), raftOf(test.node)!.id],
+    [clusterIdOf(founders), id],
+  );
   await introduce("n3", { founders: OTHERS, hasLeader: true });
   assertEquals(clusterOf(test.node), clusterIdOf(OTHERS));
   assert(raftOf(test.node)!.id !== id);
@@ -171,9 +171,12 @@ Deno.test("introductions: a node with a log refuses only if a majority follows a
   const stranger = { founders: OTHERS, hasLeader: true };
   await introduce("n3", stranger);
   for (
-    const change of [{ founders }, { founders: undefined }, {
-      hasLeader: false,
-    }, { nodeIds: ["n1"] }]
+    const change of [
+      { founders },
+      { founders: undefined },
+      { hasLeader: false },
+      { nodeIds: ["n1"] },
+    ]
   ) {
     await introduce("n1", { ...stranger, ...change });
     assertEquals((await status()).refusal, undefined);

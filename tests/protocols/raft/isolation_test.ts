@@ -167,10 +167,10 @@ Deno.test("replica: a result that is not JSON becomes error 13", async () => {
 
 Deno.test("replica: a refusal keeps its details if they are JSON, and its code in any case", async () => {
   for (
-    const [details, expected] of [[{ by: "ann" }, { by: "ann" }], [
-      { by: 10n ** 1000n },
-      {},
-    ]]
+    const [details, expected] of [
+      [{ by: "ann" }, { by: "ann" }],
+      [{ by: 10n ** 1000n }, {}],
+    ]
   ) {
     const cluster = await Replicas.start(() => ({
       ...recordingMachine(),
@@ -181,11 +181,10 @@ Deno.test("replica: a refusal keeps its details if they are JSON, and its code i
     for (const replica of [cluster.replicas.n1, cluster.replicas.n2]) {
       const { error } = await cluster.outcomeOf(replica.command(1));
       assert(error instanceof RpcError);
-      assertEquals([error.code, error.message, error.details], [
-        22,
-        "held",
-        expected,
-      ]);
+      assertEquals(
+        [error.code, error.message, error.details],
+        [22, "held", expected],
+      );
     }
     const isLogged = cluster.logs.some((text) => text.includes("bigint"));
     assertEquals(isLogged, typeof details?.by === "bigint");

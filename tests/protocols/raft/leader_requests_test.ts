@@ -99,10 +99,12 @@ Deno.test("requests: a deposed leader is definite only about commands that it ca
   await hear("appendEntries", { term: 3 });
   const command = { ...COMMAND, number: 1 };
   for (
-    const fields of [{}, { command }, { command, term: 0 }, {
-      command: undefined,
-      term: 0,
-    }]
+    const fields of [
+      {},
+      { command },
+      { command, term: 0 },
+      { command: undefined, term: 0 },
+    ]
   ) await request(fields);
   assertEquals(answers(), [
     "0 n1/0 stopped leading in term 1",
@@ -189,10 +191,10 @@ Deno.test("replica: it ignores the messages of another cluster", async () => {
 Deno.test("replica: it writes its journal right after init", async () => {
   const journal = new MemoryJournal();
   const test = new TestNode((node) => new Replica(node, MACHINE, { journal }));
-  assertEquals([raftOf(test.node), clusterOf(test.node)], [
-    undefined,
-    undefined,
-  ]);
+  assertEquals(
+    [raftOf(test.node), clusterOf(test.node)],
+    [undefined, undefined],
+  );
   await test.advance(1);
   assertEquals([journal.read().length, test.clock.timers], [1, 1]);
 });

@@ -26,10 +26,11 @@ Deno.test("log: a slice fits its size, but has at least one entry", () => {
 });
 
 Deno.test("log: removing a configuration restores the one before it", () => {
-  const log = logWith({ term: 1, members: ["b"] }, { term: 1 }, {
-    term: 1,
-    members: ["c"],
-  });
+  const log = logWith(
+    { term: 1, members: ["b"] },
+    { term: 1 },
+    { term: 1, members: ["c"] },
+  );
   log.truncate(3);
   assertEquals([log.members, log.membersIndex], [["b"], 1]);
   log.truncate(1);

@@ -112,10 +112,10 @@ for (const method of ["command", "read"] as const) {
       });
       return (await cluster.outcomeOf(call)).value;
     };
-    assertEquals([await valueWith(false), await valueWith(true)], [
-      undefined,
-      7,
-    ]);
+    assertEquals(
+      [await valueWith(false), await valueWith(true)],
+      [undefined, 7],
+    );
   });
 }
 

@@ -12,11 +12,10 @@ function replicating() {
 Deno.test("progress: a probe is sent alone, until the next heartbeat", () => {
   const progress = new Progress(5, 2);
   progress.recordSent(6);
-  assertEquals([progress.maySend, progress.nextIndex, progress.active], [
-    false,
-    5,
-    true,
-  ]);
+  assertEquals(
+    [progress.maySend, progress.nextIndex, progress.active],
+    [false, 5, true],
+  );
   progress.allowNextProbe();
   assert(progress.maySend);
 });
@@ -27,11 +26,10 @@ Deno.test("progress: in replication, only an acknowledgement makes room for a me
   progress.recordSent(6);
   progress.allowNextProbe();
   progress.recordMatch(3);
-  assertEquals([progress.maySend, progress.matchIndex, progress.nextIndex], [
-    false,
-    4,
-    7,
-  ]);
+  assertEquals(
+    [progress.maySend, progress.matchIndex, progress.nextIndex],
+    [false, 4, 7],
+  );
   progress.recordMatch(5);
   assert(progress.maySend);
 });
@@ -51,11 +49,10 @@ Deno.test("progress: a probe starts afresh, but never before the match", () => {
   progress.becomeSnapshot(SNAPSHOT);
   progress.recordSent(5);
   progress.probe(1);
-  assertEquals([progress.nextIndex, progress.maySend, progress.snapshot], [
-    5,
-    true,
-    undefined,
-  ]);
+  assertEquals(
+    [progress.nextIndex, progress.maySend, progress.snapshot],
+    [5, true, undefined],
+  );
 });
 
 Deno.test("progress: no entries are sent until the whole snapshot is acknowledged", () => {

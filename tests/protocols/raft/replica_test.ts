@@ -64,12 +64,16 @@ Deno.test("sessions: a snapshot restores the sessions, and removing a member end
 function counting(nodeId = "n1", id = 0, journal?: Journal) {
   let count = 0;
   const test = new TestNode((node) => {
-    const replica = new Replica<number, null>(node, {
-      apply: (by) => count += by,
-      read: () => count,
-      save: () => count,
-      restore: (state) => count = state as number,
-    }, { journal: journal && (() => journal) });
+    const replica = new Replica<number, null>(
+      node,
+      {
+        apply: (by) => count += by,
+        read: () => count,
+        save: () => count,
+        restore: (state) => count = state as number,
+      },
+      { journal: journal && (() => journal) },
+    );
     node.on("add", async ({ body }, limits) => ({
       count: await replica.command(body["by"] as number, limits),
     }));

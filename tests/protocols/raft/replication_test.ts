@@ -31,12 +31,10 @@ Deno.test("replication: after a conflict, the leader continues behind the last e
     });
     return raft.progress.get(C)!.nextIndex;
   }
-  assertEquals([
-    nextIndex(1, 1),
-    nextIndex(2, 2),
-    nextIndex(2, 5),
-    nextIndex(4, 6),
-  ], [4, 2, 4, 6]);
+  assertEquals(
+    [nextIndex(1, 1), nextIndex(2, 2), nextIndex(2, 5), nextIndex(4, 6)],
+    [4, 2, 4, 6],
+  );
 });
 
 Deno.test("replication: heartbeats follow their interval, and strangers' replies are ignored", () => {
@@ -60,10 +58,13 @@ Deno.test("snapshots: a follower takes only the next chunk of the same snapshot"
     return raft.hear("installSnapshot", { offset: 2, data: "c", ...fields })
       .sent("offset")[1];
   }
-  const chunks = [{}, { offset: 3 }, { offset: 0 }, { lastIncludedIndex: 6 }, {
-    from: C,
-    term: 1,
-  }];
+  const chunks = [
+    {},
+    { offset: 3 },
+    { offset: 0 },
+    { lastIncludedIndex: 6 },
+    { from: C, term: 1 },
+  ];
   assertEquals(chunks.map(lengthAfter), ["3", "2", "1", "0", "0"]);
 });
 
@@ -97,18 +98,20 @@ Deno.test("snapshots: the leader sends the next chunk at a new reply, and no rea
       "data",
       "done",
     );
-  assertEquals([reply({ lastIncludedIndex: 7 }), reply(), reply()], [[], [
-    "cd true",
-  ], []]);
+  assertEquals(
+    [reply({ lastIncludedIndex: 7 }), reply(), reply()],
+    [[], ["cd true"], []],
+  );
   raft.read();
   assertEquals(raft.sent("to"), [A]);
 });
 
 Deno.test("snapshots: a snapshot has the last applied configuration", () => {
-  const entries = [{ term: 1, members: [A, B] }, { term: 1 }, {
-    term: 1,
-    members: [B],
-  }];
+  const entries = [
+    { term: 1, members: [A, B] },
+    { term: 1 },
+    { term: 1, members: [B] },
+  ];
   const raft = new LoneMember().hear("appendEntries", {
     term: 1,
     entries,
@@ -127,11 +130,14 @@ Deno.test("reads: at most eight rounds are in flight", () => {
   }
   assertEquals(raft.reads.slice(-2).map(({ round }) => round), [8, Infinity]);
   raft.hear("appendEntriesReply", { round: 1 }).ready();
-  assertEquals([raft.answeredReads, raft.reads.at(-1)!.round], [[{
-    id: 1,
-    index: 1,
-    round: 1,
-  }], 9]);
+  assertEquals(
+    [raft.answeredReads, raft.reads.at(-1)!.round],
+    [[{
+      id: 1,
+      index: 1,
+      round: 1,
+    }], 9],
+  );
 });
 
 Deno.test("reads: a single member confirms itself", () => {

@@ -52,10 +52,10 @@ Deno.test("journal contents: a node would start as a follower, with its snapshot
 
 Deno.test("journal contents: an empty, blank or damaged journal has no cluster", () => {
   const journal = new MemoryJournal();
-  assertEquals([summarizeJournal(journal), toRaftState(open([]))], [
-    undefined,
-    undefined,
-  ]);
+  assertEquals(
+    [summarizeJournal(journal), toRaftState(open([]))],
+    [undefined, undefined],
+  );
   new RaftStorage(journal, "n1/a", [], NODE_IDS);
   assertEquals(summarizeJournal(journal), undefined);
   journal.replace("{");
@@ -83,10 +83,13 @@ Deno.test("successor: it keeps a snapshot", () => {
   const { id, stored: { log } } = successorOf(
     journalOfN1({ isCompacted: true }),
   );
-  assertEquals([log.snapshot.data, ...log.slice(2)], ["a", ENTRIES[1], {
-    term: 5,
-    members: [id],
-  }]);
+  assertEquals(
+    [log.snapshot.data, ...log.slice(2)],
+    ["a", ENTRIES[1], {
+      term: 5,
+      members: [id],
+    }],
+  );
 });
 
 Deno.test("identity: all versions derive the same id from the same founders", () => {

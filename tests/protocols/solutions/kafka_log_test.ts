@@ -25,11 +25,10 @@ Deno.test("kafka log: only the part below all promises can be read, but all of i
   for (const added of segments) log.add(added);
   assertEquals(log.readFrom(1), [[1, "b"], [2, "a"]]);
   assertEquals(log.toSegments("k"), segments);
-  assertEquals([
-    log.highestPromisedOffset,
-    log.nextOffset("a"),
-    log.nextOffset("b"),
-  ], [5, 6, 5]);
+  assertEquals(
+    [log.highestPromisedOffset, log.nextOffset("a"), log.nextOffset("b")],
+    [5, 6, 5],
+  );
 });
 
 Deno.test("kafka log: only the new part of a segment is added", () => {
@@ -42,15 +41,15 @@ Deno.test("kafka log: only the new part of a segment is added", () => {
 Deno.test("kafka log: a segment is held until the one before it has arrived", () => {
   const log = new Log(["a", "b"]);
   const early = segment("a", 2, 3, [2]);
-  assertEquals([log.add(early), log.takeUnblockedSegment()], [
-    undefined,
-    undefined,
-  ]);
+  assertEquals(
+    [log.add(early), log.takeUnblockedSegment()],
+    [undefined, undefined],
+  );
   log.add(segment("a", 0, 2, []));
-  assertEquals([log.takeUnblockedSegment(), log.takeUnblockedSegment()], [
-    early,
-    undefined,
-  ]);
+  assertEquals(
+    [log.takeUnblockedSegment(), log.takeUnblockedSegment()],
+    [early, undefined],
+  );
 });
 
 Deno.test("kafka log: while a node is silent, adding a message doesn't read the earlier ones", () => {

@@ -362,8 +362,9 @@ Deno.test("kafka: segments received out of order are sent on, split into parts",
   const many = Array.from({ length: 2500 }, (_, i): Pair => [3 * i + 5, i]);
   await tell("n3", 3, 7503, many);
   await test.advance(25);
-  assertEquals(told(), [["n2", [[3, 3005]]], ["n2", [[3005, 6005]]], [
-    "n2",
-    [[6005, 7503]],
-  ]]);
+  assertEquals(told(), [
+    ["n2", [[3, 3005]]],
+    ["n2", [[3005, 6005]]],
+    ["n2", [[6005, 7503]]],
+  ]);
 });

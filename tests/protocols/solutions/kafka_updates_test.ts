@@ -21,10 +21,10 @@ Deno.test("kafka updates: adjacent segments of one node and log are joined, with
   const first = segment(0, 2, [0]);
   const other = { ...segment(2, 3), node: "n2" };
   assertEquals(
-    joinUpdates({ segments: [first, other], committed: { k: 1, l: 1 } }, {
-      segments: [segment(2, 4, [3]), segment(5, 6)],
-      committed: { k: 2 },
-    }),
+    joinUpdates(
+      { segments: [first, other], committed: { k: 1, l: 1 } },
+      { segments: [segment(2, 4, [3]), segment(5, 6)], committed: { k: 2 } },
+    ),
     {
       segments: [segment(0, 4, [0, 3]), other, segment(5, 6)],
       committed: { k: 2, l: 1 },
@@ -36,10 +36,10 @@ Deno.test("kafka updates: adjacent segments of one node and log are joined, with
 Deno.test("kafka updates: a long segment is split into adjacent ones", () => {
   assertEquals(
     splitUpdate({ segments: [segment(0, 9, [1, 3, 5, 7])], committed: {} }, 2),
-    [{ segments: [segment(0, 5, [1, 3])], committed: {} }, {
-      segments: [segment(5, 9, [5, 7])],
-      committed: {},
-    }],
+    [
+      { segments: [segment(0, 5, [1, 3])], committed: {} },
+      { segments: [segment(5, 9, [5, 7])], committed: {} },
+    ],
   );
 });
 

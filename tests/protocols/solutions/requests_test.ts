@@ -22,10 +22,10 @@ async function assertRefused(
   const test = new TestNode(setUp);
   await test.deliver({ src: "c1", body: { ...request, msg_id: 1 } });
   const reply = test.sent().find(({ dest }) => dest === "c1")?.body;
-  assertEquals([reply?.["code"], reply?.["text"]], [
-    12,
-    `${request.type}: ${text}`,
-  ]);
+  assertEquals(
+    [reply?.["code"], reply?.["text"]],
+    [12, `${request.type}: ${text}`],
+  );
 }
 
 Deno.test("solutions: a missing field is named", async () => {

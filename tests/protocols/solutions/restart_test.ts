@@ -105,8 +105,10 @@ Deno.test("restarts: lists come back from a snapshot", async () => {
 Deno.test("restarts: logs and their committed offsets come back from a snapshot", async () => {
   const setUp = (node: AnyNode) => replicatedKafka(node, COMPACT);
   await assertSurvives(setUp, COMMIT, LIST, { offsets: { k: 1 } });
-  await assertSurvives(setUp, { type: "send", key: "k", msg: 7 }, {
-    type: "poll",
-    offsets: { k: 3 },
-  }, { msgs: { k: [[3, 7]] } });
+  await assertSurvives(
+    setUp,
+    { type: "send", key: "k", msg: 7 },
+    { type: "poll", offsets: { k: 3 } },
+    { msgs: { k: [[3, 7]] } },
+  );
 });

@@ -179,10 +179,10 @@ Deno.test("g-counter: 3 nodes need at most 0.6 messages per operation", async ()
 
 Deno.test("pn-counter, g-set: a restarted node gets the state back and accepts new operations", async () => {
   for (
-    const [setUp, workload] of [[pnCounter, pnCounterWorkload], [
-      gSet,
-      gSetWorkload,
-    ]] as const
+    const [setUp, workload] of [
+      [pnCounter, pnCounterWorkload],
+      [gSet, gSetWorkload],
+    ] as const
   ) {
     for (const node of ["n0", "n1"]) {
       const { violations, counts } = await new Simulation({

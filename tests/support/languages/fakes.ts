@@ -144,11 +144,10 @@ export function symbolTable(
       longs(start, size),
     ])
   );
-  return [[name, 0, Buffer.concat(entries), 1], [
-    ".strtab",
-    0,
-    Buffer.from(names),
-  ]];
+  return [
+    [name, 0, Buffer.concat(entries), 1],
+    [".strtab", 0, Buffer.from(names)],
+  ];
 }
 
 /** Returns an instruction at `address` that refers to `target`. */

@@ -15,7 +15,7 @@ export type Call = (body: Fields) => Promise<Fields>;
 
 export const cas = async (call: Call, from: number, to: number) =>
   (await call({ type: "cas", from, to, create_if_not_exists: true })).type !==
-    "error";
+  "error";
 export const read = async (call: Call) => ({
   value: (await call({ type: "read" })).value ?? 0,
 });

@@ -171,10 +171,11 @@ Deno.test("calls: a missing call names its RPC, and the method that should have 
 });
 
 Deno.test("calls: of several missing calls, the clearest one is shown", () => {
-  const [late, answered, lost] = [{ replyMs: 2100, calls: [] }, {
-    replyMs: 10,
-    calls: [],
-  }, { calls: [] }];
+  const [late, answered, lost] = [
+    { replyMs: 2100, calls: [] },
+    { replyMs: 10, calls: [] },
+    { calls: [] },
+  ];
   assertEquals(failure([late, answered, lost])?.keys, [102]);
   assertEquals(failure([late, answered])?.keys, [101]);
 });
@@ -226,9 +227,16 @@ Deno.test("calls: a second call fails, with the times and the lines of both", ()
 
 Deno.test("calls: a timeout may have any form, but must not come early or look like a success", () => {
   for (
-    const given of [[null], [ERROR], [UNKNOWN], [], [null, UNKNOWN], [{
-      type: "timeout",
-    }]]
+    const given of [
+      [null],
+      [ERROR],
+      [UNKNOWN],
+      [],
+      [null, UNKNOWN],
+      [{
+        type: "timeout",
+      }],
+    ]
   ) {
     assertEquals(mistake({ calls: [[2000, ...given]] }), undefined);
     assertEquals(mistake({ calls: [[1900, ...given]] }), "called-early");
@@ -243,10 +251,15 @@ Deno.test("calls: an answered callback gets its own reply, in any form", () => {
   const answered = (...given: Argument[]) =>
     mistake({ replyMs: 700, calls: [[700, ...given]] });
   for (
-    const given of [[ok(0)], [UNKNOWN], [null, ok(0)], [{
-      type: "echo_ok",
-      echo: null,
-    }]]
+    const given of [
+      [ok(0)],
+      [UNKNOWN],
+      [null, ok(0)],
+      [{
+        type: "echo_ok",
+        echo: null,
+      }],
+    ]
   ) {
     assertEquals(answered(...given), undefined);
   }
@@ -275,10 +288,10 @@ Deno.test("calls: a reply that meets the reaper may win or lose", () => {
 Deno.test("calls: a callback must be called soon after the first count that follows its deadline", () => {
   const calledAfter = (ageMs: number, setting?: Setting) =>
     mistake({ calls: [[ageMs, null]] }, setting);
-  assertEquals([calledAfter(4900), calledAfter(5100)], [
-    undefined,
-    "called-late",
-  ]);
+  assertEquals(
+    [calledAfter(4900), calledAfter(5100)],
+    [undefined, "called-late"],
+  );
   assertEquals(calledAfter(5100, { graceMs: 500 }), undefined);
   assertEquals(calledAfter(8000, { countsMs: [8000] }), undefined);
 });
@@ -290,11 +303,10 @@ Deno.test("calls: a caught error explains what a scan has left undone, but no ot
     place: lineOf(9),
   }];
   const undone = failure([{ calls: [] }], { events });
-  assertEquals([undone?.mistake, undone?.detail, undone?.places], [
-    "scan-fails",
-    "KeyError: 4",
-    [lineOf(9)],
-  ]);
+  assertEquals(
+    [undone?.mistake, undone?.detail, undone?.places],
+    ["scan-fails", "KeyError: 4", [lineOf(9)]],
+  );
   assertEquals(
     mistake({ replyMs: 10, calls: [] }, { events }),
     "uncalled-on-reply",

@@ -27,9 +27,12 @@ function check(repliedAt: number[], atMs: number, count: number) {
 Deno.test("callbacks: a lost RPC counts until 2 s, may count until 3 s, and then doesn't", () => {
   const allowed = (ms: number) =>
     [0, 1, 2].filter((count) => check([], ms, count).outcome === "pass");
-  assertEquals([1990, 2000, 3000, 3001].map(allowed), [[1], [0, 1], [0, 1], [
-    0,
-  ]]);
+  assertEquals([1990, 2000, 3000, 3001].map(allowed), [
+    [1],
+    [0, 1],
+    [0, 1],
+    [0],
+  ]);
 });
 
 Deno.test("callbacks: an answered RPC goes with its reply, which threads may handle a little later", () => {
@@ -55,10 +58,13 @@ Deno.test("callbacks: a finding names the mistake and its operation", () => {
 });
 
 Deno.test("callbacks: a lost RPC is blamed only if an answered one can't explain the count", () => {
-  const seen = new Map([[0, { msgId: 1, repliedAt: [] }], [1, {
-    msgId: 3,
-    repliedAt: [20],
-  }]]);
+  const seen = new Map([
+    [0, { msgId: 1, repliedAt: [] }],
+    [1, {
+      msgId: 3,
+      repliedAt: [20],
+    }],
+  ]);
   const blamed = (...counts: HistoryEntry[]) => {
     const fires = [entry(0, "fire", 0, 1), entry(1, "fire", 10, 2)];
     const { outcome, keys } = checkCallbacks(
@@ -80,11 +86,10 @@ Deno.test("callbacks: a lost RPC is blamed only if an answered one can't explain
 Deno.test("callbacks: the test has defaults of its own, and refuses faults", () => {
   const read = (...more: string[]) => testCommand(["-w", "callbacks", ...more]);
   const { options } = read("--rate", "5");
-  assertEquals([options.nodeIds, options.timeLimitMs, options.rate], [
-    ["n1"],
-    7000,
-    5,
-  ]);
+  assertEquals(
+    [options.nodeIds, options.timeLimitMs, options.rate],
+    [["n1"], 7000, 5],
+  );
   assertThrows(
     () => read("--nemesis", "kill"),
     Error,

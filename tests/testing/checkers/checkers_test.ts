@@ -499,15 +499,19 @@ Deno.test("set in memory: a crash may lose elements that no other node has retur
     ["fail", crashed([], [[], []], [entry("add", { value: 1, ...n2 })])],
     [
       "fail",
-      crashed([], [[], []], [
-        entry("add", { value: 1, node: "n1", incarnation: 2 }),
-      ]),
+      crashed(
+        [],
+        [[], []],
+        [entry("add", { value: 1, node: "n1", incarnation: 2 })],
+      ),
     ],
     [
       "pass",
-      crashed([1], [[], []], [
-        entry("read", { result: [1], node: "n1", incarnation: 1 }),
-      ]),
+      crashed(
+        [1],
+        [[], []],
+        [entry("read", { result: [1], node: "n1", incarnation: 1 })],
+      ),
     ],
   ];
   for (const [outcome, history] of histories) {
@@ -537,13 +541,17 @@ Deno.test("counter in memory: a crash may lose a node's latest additions", () =>
     ["fail", crashed([1], [0, 0], [entry("add", { value: 1, ...n2 })])],
     [
       "pass",
-      crashed([1], [1, 1], [
-        entry("add", { value: 1, ...n2 }),
-        entry(
-          "add",
-          { value: -1, node: "n1", incarnation: undefined, ...unknown },
-        ),
-      ]),
+      crashed(
+        [1],
+        [1, 1],
+        [
+          entry("add", { value: 1, ...n2 }),
+          entry(
+            "add",
+            { value: -1, node: "n1", incarnation: undefined, ...unknown },
+          ),
+        ],
+      ),
     ],
   ];
   for (const [outcome, history] of histories) {

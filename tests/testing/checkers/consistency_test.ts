@@ -55,30 +55,42 @@ Deno.test("consistency models: each cycle has Elle's name and is prohibited by t
   const appends = (value: number): Txn =>
     both.map((key) => ["append", key, value]);
   const cases: [name: string, allowed: ConsistencyModel[], Txn[]][] = [
-    ["G0", [], [
-      appends(1),
-      appends(2),
-      [["r", "x", [1, 2]]],
-      [["r", "y", [2, 1]]],
-    ]],
-    ["G1c", ["read-uncommitted"], [
-      [["append", "x", 1], ["r", "y", [1]]],
-      [["append", "y", 1], ["r", "x", [1]]],
-    ]],
-    ["G-single-item", ["read-committed", "read-atomic", "cursor-stability"], [
-      [["r", "x", [1]], ["r", "y", null]],
-      appends(1),
-    ]],
-    ["G-nonadjacent-item", ["read-committed", "consistent-view"], [
-      [["r", "x", [1]], ["r", "y", null]],
-      [["append", "x", 1]],
-      [["r", "y", [1]], ["r", "x", null]],
-      [["append", "y", 1]],
-    ]],
-    ["G2-item", ["snapshot-isolation", "update-serializable"], [
-      [["r", "x", null], ["append", "y", 1]],
-      [["r", "y", null], ["append", "x", 1]],
-    ]],
+    [
+      "G0",
+      [],
+      [appends(1), appends(2), [["r", "x", [1, 2]]], [["r", "y", [2, 1]]]],
+    ],
+    [
+      "G1c",
+      ["read-uncommitted"],
+      [
+        [["append", "x", 1], ["r", "y", [1]]],
+        [["append", "y", 1], ["r", "x", [1]]],
+      ],
+    ],
+    [
+      "G-single-item",
+      ["read-committed", "read-atomic", "cursor-stability"],
+      [[["r", "x", [1]], ["r", "y", null]], appends(1)],
+    ],
+    [
+      "G-nonadjacent-item",
+      ["read-committed", "consistent-view"],
+      [
+        [["r", "x", [1]], ["r", "y", null]],
+        [["append", "x", 1]],
+        [["r", "y", [1]], ["r", "x", null]],
+        [["append", "y", 1]],
+      ],
+    ],
+    [
+      "G2-item",
+      ["snapshot-isolation", "update-serializable"],
+      [
+        [["r", "x", null], ["append", "y", 1]],
+        [["r", "y", null], ["append", "x", 1]],
+      ],
+    ],
   ];
   for (const [name, allowed, txns] of cases) {
     const models = prohibiting(checkListAppend, history(txns, true));

@@ -189,10 +189,11 @@ Deno.test("counter in memory: a malformed read sets no minimum for the final one
 
 Deno.test("counter in memory: a crash may lose all additions, even those that took no time", () => {
   assertEquals(
-    allowed([add(-3, { completedAt: 0 })], { inMemory: true }, {
-      final: true,
-      incarnation: 2,
-    }),
+    allowed(
+      [add(-3, { completedAt: 0 })],
+      { inMemory: true },
+      { final: true, incarnation: 2 },
+    ),
     [-3, 0],
   );
 });

@@ -40,12 +40,11 @@ const CASES: [
   steps: Step[],
   facts: Facts,
 ][] = [
-  [checkSet, [{ f: "add", value: 7 }, { f: "add", value: { a: 1 } }, {
-    f: "read",
-    node: "n1",
-    final: true,
-    result: [],
-  }], {
+  [checkSet, [
+    { f: "add", value: 7 },
+    { f: "add", value: { a: 1 } },
+    { f: "read", node: "n1", final: true, result: [] },
+  ], {
     kind: "missing-values",
     nodes: ["n1"],
     operations: [2],
@@ -61,11 +60,11 @@ const CASES: [
     operations: [1, 2],
     values: ["x"],
   }],
-  [checkCounter, [{ f: "add", value: 3 }, {
-    f: "add",
-    value: 4,
-    status: "info",
-  }, { f: "read", final: true, result: 1 }], {
+  [checkCounter, [
+    { f: "add", value: 3 },
+    { f: "add", value: 4, status: "info" },
+    { f: "read", final: true, result: 1 },
+  ], {
     kind: "wrong-sum",
     nodes: ["n0"],
     operations: [2],
@@ -77,11 +76,10 @@ const CASES: [
     operations: [0],
     values: [2, 1],
   }],
-  [checkUniqueIds, [{ f: "generate", result: 5, completedAt: 9 }, {
-    f: "generate",
-    node: "n1",
-    result: 5,
-  }], {
+  [checkUniqueIds, [
+    { f: "generate", result: 5, completedAt: 9 },
+    { f: "generate", node: "n1", result: 5 },
+  ], {
     kind: "duplicate",
     nodes: ["n0", "n1"],
     operations: [0, 1],
@@ -105,12 +103,11 @@ const CASES: [
     keys: [0],
     values: [4, 1, 4],
   }],
-  [checkLogs, [{ f: "send", key: "a", value: 5, result: 0 }, {
-    f: "send",
-    key: "a",
-    value: 6,
-    result: 1,
-  }, { f: "poll", node: "n1", value: { a: 0 }, result: { a: [[1, 6]] } }], {
+  [checkLogs, [
+    { f: "send", key: "a", value: 5, result: 0 },
+    { f: "send", key: "a", value: 6, result: 1 },
+    { f: "poll", node: "n1", value: { a: 0 }, result: { a: [[1, 6]] } },
+  ], {
     kind: "missing-values",
     nodes: ["n1", "n0"],
     operations: [2, 0],
@@ -187,11 +184,10 @@ Deno.test("a finding of a user's checker needs no facts, and passes on those tha
     const violation = await violationOf({
       workload: { ...echoWorkload, check },
     });
-    assertEquals([violation.check, violation.text, factsOf(violation)], [
-      "mine",
-      "wrong",
-      facts,
-    ]);
+    assertEquals(
+      [violation.check, violation.text, factsOf(violation)],
+      ["mine", "wrong", facts],
+    );
   }
 });
 

@@ -42,10 +42,11 @@ Deno.test("final errors: only retries of the same final request to the same node
 
 Deno.test("final errors: errors about data are answers, and a timeout is no refusal", () => {
   const errors = [20, 21, 22, 30, 11].map((code) => ({ ...retry, code }));
-  const history = historyOf([...errors, { f: "read" }, {
-    f: "read",
-    status: "info",
-  }]);
+  const history = historyOf([
+    ...errors,
+    { f: "read" },
+    { f: "read", status: "info" },
+  ]);
   assertEquals(history.filter(isServed).map(({ index }) => index), [
     0,
     1,

@@ -544,10 +544,10 @@ Deno.test("a custom check runs after each step of a node", async () => {
 
 Deno.test("inconsistent node statistics are found at the end", async () => {
   for (
-    const [check, wrong] of [["exactly-once", "reaped"], [
-      "replies-checked",
-      "stray",
-    ]] as const
+    const [check, wrong] of [
+      ["exactly-once", "reaped"],
+      ["replies-checked", "stray"],
+    ] as const
   ) {
     const violation = await firstViolation({
       nodeClass: class extends Node {

@@ -40,9 +40,11 @@ const CASES: Record<string, [Step[], latenciesMs: number[], lost: number]> = {
     [3],
     0,
   ],
-  "a value that two nodes lack": [[add, lacks, { ...lacks, node: "n2" }, has], [
-    3,
-  ], 0],
+  "a value that two nodes lack": [
+    [add, lacks, { ...lacks, node: "n2" }, has],
+    [3],
+    0,
+  ],
   "a slow read": [[add, { ...lacks, completedAt: 9 }, has], [1], 0],
   "a read before the add": [[has, add, lacks, has], [1], 0],
 };

@@ -175,10 +175,13 @@ Deno.test("RaftChecker: a follower has the entries that its leader counts as rep
     matchIndex = 1,
     nextIndex = 9,
   ): Cluster {
-    const progress = new Map([["a", { matchIndex, nextIndex }], ["c", {
-      matchIndex: 0,
-      nextIndex: 1,
-    }]]) as unknown as Raft["progress"];
+    const progress = new Map([
+      ["a", { matchIndex, nextIndex }],
+      ["c", {
+        matchIndex: 0,
+        nextIndex: 1,
+      }],
+    ]) as unknown as Raft["progress"];
     return start(follower).step("b", {
       ...LEADER,
       currentTerm: 2,

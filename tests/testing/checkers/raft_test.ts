@@ -203,10 +203,10 @@ Deno.test("raftChecks: a command must be committed everywhere within 5 s of tick
     reads: [],
     messages: [],
   }); // it commits nothing more
-  const nodes = new Map([["n1", test.node], [
-    "idle",
-    new TestNode(() => {}).node,
-  ]]);
+  const nodes = new Map([
+    ["n1", test.node],
+    ["idle", new TestNode(() => {}).node],
+  ]);
   const checks = raftChecks();
   const problemsAfter = async (ms: number) => {
     checks[0]!.check(nodes, 0, "n1");

@@ -19,13 +19,17 @@ async function simulate(seed: number, style: Style) {
     seed,
     setUp(node, { journal }) {
       const machine = style(node);
-      const replica = new Replica<number, null>(node, {
-        ...machine,
-        restore(state) {
-          if (node.isRestarted) restoreCount++;
-          machine.restore(state);
+      const replica = new Replica<number, null>(
+        node,
+        {
+          ...machine,
+          restore(state) {
+            if (node.isRestarted) restoreCount++;
+            machine.restore(state);
+          },
         },
-      }, { journal, compactAfter: 3 });
+        { journal, compactAfter: 3 },
+      );
       node.on<{ element: number }>("add", async ({ body }) => {
         await replica.command(body.element);
         return {};

@@ -4,10 +4,10 @@ import { layOutPair, lose, receive, send } from "./events.ts";
 Deno.test("layout: labels need lanes that are 100 px apart, and at most 300 messages", () => {
   const layouts = [99, 100].map((laneGap) => layOutPair([], { laneGap }));
   assertEquals(layouts.map(({ isLabelled }) => isLabelled), [false, true]);
-  assertEquals(layouts.map(({ lanes }) => [...lanes.values()]), [[110, 209], [
-    160,
-    260,
-  ]]);
+  assertEquals(layouts.map(({ lanes }) => [...lanes.values()]), [
+    [110, 209],
+    [160, 260],
+  ]);
   const hasLabels = (length: number) =>
     layOutPair(Array.from({ length }, (_, m) => send(m))).isLabelled;
   assertEquals([300, 301].map(hasLabels), [true, false]);

@@ -8,10 +8,13 @@ import { MessageStyler } from "../../../lib/testing/diagram/message_styles.ts";
 
 Deno.test("styles: a reply has its request's colour, and an error that of its certainty", () => {
   const styler = new MessageStyler({});
-  const bodies = [{ type: "a" }, { type: "b" }, { type: "a_ok" }, {
-    type: "error",
-    code: 22,
-  }, { type: "error", code: 13 }];
+  const bodies = [
+    { type: "a" },
+    { type: "b" },
+    { type: "a_ok" },
+    { type: "error", code: 22 },
+    { type: "error", code: 13 },
+  ];
   const styles = bodies.map((body) => styler.style(body));
   assertEquals(styles.map(({ colour }) => colour), [
     COLOURS[0],

@@ -42,11 +42,10 @@ Deno.test("pages: a layout that is too high continues on a numbered page", () =>
 Deno.test("pages: the names recur every 1200 px, but not near the bottom", () => {
   const findNames = (height: number) =>
     extract(draw({ height }).join(), /data-lane.*? y="(.*?)"/g);
-  assertEquals([2600, 2601].map(findNames), [["46", "1200"], [
-    "46",
-    "1200",
-    "2400",
-  ]]);
+  assertEquals([2600, 2601].map(findNames), [
+    ["46", "1200"],
+    ["46", "1200", "2400"],
+  ]);
 });
 
 Deno.test("pages: a note or a banner is on each page that it may touch", () => {
@@ -60,11 +59,10 @@ Deno.test("pages: a note or a banner is on each page that it may touch", () => {
     colour: "red",
   }));
   const pages = draw({ height: ROOM + 200, notes, banners });
-  assertEquals(pages.map((page) => extract(page, /([-\d]+)<\/tspan/g)), [[
-    "100",
-    "-1",
-    "0",
-  ], ["100", "101", "0", "1"]]);
+  assertEquals(pages.map((page) => extract(page, /([-\d]+)<\/tspan/g)), [
+    ["100", "-1", "0"],
+    ["100", "101", "0", "1"],
+  ]);
 });
 
 Deno.test("pages: ticks, bars and arrows are only on their own page", () => {

@@ -23,26 +23,31 @@ function measure(event: KnownEvent, laneGap = 150): number {
 }
 
 Deno.test("rows: each kind of event has its own height", () => {
-  assertEquals([
-    measure(send(1)),
-    measure(send(1), 99),
-    measure(receive(0)),
-    measure(lose(0)),
-  ], [13, 9, 9, 9]);
-  assertEquals([
-    measure(startRpc(1)),
-    measure(endRpc(1)),
-    measure({ ...startRpc(1, "n9"), t: 7 }),
-  ], [3, 3, 0]);
-  assertEquals([
-    measure(note(0)),
-    measure(heal(0)),
-    measure(startFault(0, "pause")),
-  ], [16, 16, 16]);
-  assertEquals([
-    measure(violation("short")),
-    measure(violation("long ".repeat(12))),
-  ], [24, 40]);
+  assertEquals(
+    [
+      measure(send(1)),
+      measure(send(1), 99),
+      measure(receive(0)),
+      measure(lose(0)),
+    ],
+    [13, 9, 9, 9],
+  );
+  assertEquals(
+    [
+      measure(startRpc(1)),
+      measure(endRpc(1)),
+      measure({ ...startRpc(1, "n9"), t: 7 }),
+    ],
+    [3, 3, 0],
+  );
+  assertEquals(
+    [measure(note(0)), measure(heal(0)), measure(startFault(0, "pause"))],
+    [16, 16, 16],
+  );
+  assertEquals(
+    [measure(violation("short")), measure(violation("long ".repeat(12)))],
+    [24, 40],
+  );
 });
 
 Deno.test("rows: a pause adds height logarithmically, up to three rows", () => {

@@ -67,10 +67,10 @@ Deno.test("a cut isolates a minority, with or without the leader", () => {
     assert(/^a[b-e]$/.test(cutOf("leader-and-followers", "abcde", seed)!));
     assert(/^[b-e]{2}$/.test(cutOf("followers", "abcde", seed)!));
   }
-  assertEquals([cutOf("nobody", "abc"), cutOf("leader", "ab")], [
-    undefined,
-    undefined,
-  ]);
+  assertEquals(
+    [cutOf("nobody", "abc"), cutOf("leader", "ab")],
+    [undefined, undefined],
+  );
 });
 
 Deno.test("a leader that nobody replaces is the leader again when it returns", () => {
@@ -190,10 +190,10 @@ Deno.test("a follower's restart is no change of leader", () => {
   const { chase } = play([restart, { ...WRITE, pauseMs: 5000 }], {
     hasAnswers: true,
   });
-  assertEquals([chase.leadership.takeovers.length, chase.stall], [
-    1,
-    undefined,
-  ]);
+  assertEquals(
+    [chase.leadership.takeovers.length, chase.stall],
+    [1, undefined],
+  );
   assertEquals(
     play([restart, CUT], { hasAnswers: true }).events.at(-1),
     "cut a",

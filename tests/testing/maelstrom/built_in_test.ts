@@ -109,24 +109,25 @@ Deno.test("workloads: the load for leaks writes something new, and then repeats 
     assert(leakLoad);
     return [leakLoad.createUpdate(5), ...leakLoad.repeated];
   }
-  assertEquals(load("echo"), [{ f: "echo", value: "Please echo 5" }, {
-    f: "echo",
-    value: "Please echo 0",
-  }]);
+  assertEquals(load("echo"), [
+    { f: "echo", value: "Please echo 5" },
+    { f: "echo", value: "Please echo 0" },
+  ]);
   assertEquals(load("g-set"), [{ f: "add", value: 5 }, { f: "read" }]);
   assertEquals(load("g-counter"), [{ f: "add", value: 6 }, { f: "read" }]);
-  assertEquals(load("lin-kv"), [{ f: "write", key: 5, value: 1 }, {
-    f: "read",
-    key: 0,
-  }]);
-  assertEquals(load("kafka"), [{ f: "send", key: "1", value: 5 }, {
-    f: "poll",
-    value: { 0: 0 },
-  }, { f: "committed", value: ["0"] }]);
-  assertEquals(load("txn-list-append"), [{
-    f: "txn",
-    value: [["append", 5, 1]],
-  }, { f: "txn", value: [["r", 0, null]] }]);
+  assertEquals(load("lin-kv"), [
+    { f: "write", key: 5, value: 1 },
+    { f: "read", key: 0 },
+  ]);
+  assertEquals(load("kafka"), [
+    { f: "send", key: "1", value: 5 },
+    { f: "poll", value: { 0: 0 } },
+    { f: "committed", value: ["0"] },
+  ]);
+  assertEquals(load("txn-list-append"), [
+    { f: "txn", value: [["append", 5, 1]] },
+    { f: "txn", value: [["r", 0, null]] },
+  ]);
   assertEquals(
     load("callbacks"),
     [5, 0].map((echo) => ({
@@ -143,14 +144,16 @@ Deno.test("workloads: a probe tries each kind of operation, apart from the regul
   assertEquals(probe("unique-ids"), [{ f: "generate" }]);
   assertEquals(probe("g-set"), [{ f: "add", value: key }, { f: "read" }]);
   assertEquals(probe("g-counter"), [{ f: "add", value: 1 }, { f: "read" }]);
-  assertEquals(probe("lin-kv"), [{ f: "write", key, value: 1 }, {
-    f: "read",
-    key,
-  }, { f: "cas", key, value: [1, 2] }]);
-  assertEquals(probe("kafka"), [{ f: "send", key: `${key}`, value: key }, {
-    f: "poll",
-    value: { [key]: 0 },
-  }, { f: "committed", value: [`${key}`] }]);
+  assertEquals(probe("lin-kv"), [
+    { f: "write", key, value: 1 },
+    { f: "read", key },
+    { f: "cas", key, value: [1, 2] },
+  ]);
+  assertEquals(probe("kafka"), [
+    { f: "send", key: `${key}`, value: key },
+    { f: "poll", value: { [key]: 0 } },
+    { f: "committed", value: [`${key}`] },
+  ]);
   assertEquals(probe("txn-rw-register"), [{
     f: "txn",
     value: [["r", key, null], ["r", key, null]],
@@ -213,10 +216,10 @@ Deno.test("describeFinalReaders says whether all nodes have answered", () => {
 
 Deno.test("workloads: a factory is called, and an unknown name or a missing client throws", () => {
   const echo = create("echo");
-  assertEquals([resolveWorkload(echo), resolveWorkload(() => echo)], [
-    echo,
-    echo,
-  ]);
+  assertEquals(
+    [resolveWorkload(echo), resolveWorkload(() => echo)],
+    [echo, echo],
+  );
   assertThrows(() => create("other"), RangeError, 'Unknown workload "other"');
   assertThrows(
     () => requireClient(undefined),

@@ -135,9 +135,10 @@ Deno.test("null is accepted instead of an empty list, as in Maelstrom", async ()
 
 Deno.test("malformed names the first invalid part of a field", () => {
   const problem = (value: unknown, schema: Schema) =>
-    findSchemaErrors({ type: "x_ok", in_reply_to: 1, value }, {
-      value: schema,
-    });
+    findSchemaErrors(
+      { type: "x_ok", in_reply_to: 1, value },
+      { value: schema },
+    );
   const pairs = { mapOf: { listOf: { tuple: ["integer", "any"] } } } as const;
   assertEquals(problem({ a: [[1, null], [2, {}]], b: null }, pairs), undefined);
   for (
@@ -232,10 +233,10 @@ Deno.test("a mismatch describes its schema, and hints at a promise or a set", ()
   for (const [schema, valid, invalid, text] of cases) {
     const check = (value: unknown) =>
       findSchemaErrors({ type: "ok", value }, { value: schema });
-    assertEquals([check(valid), check(invalid)], [
-      undefined,
-      `'value' must be ${text}`,
-    ]);
+    assertEquals(
+      [check(valid), check(invalid)],
+      [undefined, `'value' must be ${text}`],
+    );
   }
 });
 

@@ -95,11 +95,10 @@ Deno.test("a set must keep an element that was read, even if its addition had no
 });
 
 Deno.test("a counter may include an addition that it refused", () => {
-  const steps: Step[] = [{ f: "add", value: 1 }, {
-    f: "add",
-    value: 2,
-    status: "fail",
-  }];
+  const steps: Step[] = [
+    { f: "add", value: 1 },
+    { f: "add", value: 2, status: "fail" },
+  ];
   const reading = (result: number) =>
     judge("g-counter", ...steps, { f: "read", result, final: true });
   assertEquals([1, 2, 3].map(reading), ["valid", "invalid", "hint"]);

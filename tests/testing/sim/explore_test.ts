@@ -52,10 +52,10 @@ Deno.test("explore and replay find a problem of the first state", () => {
     schedule: [],
     problem: "bad word",
   });
-  assertEquals([replay(speller(""), []), replay(speller(""), ["a"])], [
-    "bad word",
-    "bad word",
-  ]);
+  assertEquals(
+    [replay(speller(""), []), replay(speller(""), ["a"])],
+    ["bad word", "bad word"],
+  );
 });
 
 Deno.test("replay: announces each possible action, and lists them for an impossible one", () => {

@@ -75,24 +75,33 @@ testSeed("Raft with too many operations for a storm", "c858694ae22dd863", {
   operations: 1000,
   onlyOperations: [500],
 });
-testSeed("calm Raft with disks and plain elections", "d7fe2c4e366a69c8", {
-  seed: 3,
-  faults: ["crash"],
-}, { isCalm: true, hasDisks: true, hasPlainElections: true });
-testSeed("kafka, whose operations depend on the client", "1169c6acee5ad341", {
-  seed: 1,
-  nodes: 2,
-}, { workload: "kafka", leavesOut: true });
-testSeed("callbacks with all faults", "dfe232d36bf39442", {
-  seed: 2,
-  operations: 80,
-  clientTimeoutMs: 20,
-  faults: FAULT_KINDS,
-}, { workload: "callbacks" });
-testSeed("callbacks on pipes with all faults", "aa7bbf5a66f6a9ef", {
-  seed: 1,
-  operations: 80,
-  clientTimeoutMs: 20,
-  faults: FAULT_KINDS,
-  bytes: SMALL_PIPES,
-}, { workload: "callbacks" });
+testSeed(
+  "calm Raft with disks and plain elections",
+  "d7fe2c4e366a69c8",
+  { seed: 3, faults: ["crash"] },
+  { isCalm: true, hasDisks: true, hasPlainElections: true },
+);
+testSeed(
+  "kafka, whose operations depend on the client",
+  "1169c6acee5ad341",
+  { seed: 1, nodes: 2 },
+  { workload: "kafka", leavesOut: true },
+);
+testSeed(
+  "callbacks with all faults",
+  "dfe232d36bf39442",
+  { seed: 2, operations: 80, clientTimeoutMs: 20, faults: FAULT_KINDS },
+  { workload: "callbacks" },
+);
+testSeed(
+  "callbacks on pipes with all faults",
+  "aa7bbf5a66f6a9ef",
+  {
+    seed: 1,
+    operations: 80,
+    clientTimeoutMs: 20,
+    faults: FAULT_KINDS,
+    bytes: SMALL_PIPES,
+  },
+  { workload: "callbacks" },
+);

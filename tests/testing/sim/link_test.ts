@@ -54,29 +54,39 @@ async function linkWith(json: string): Promise<string> {
 Deno.test("link: decodeLink returns the encoded run, and needs no URL escapes", async () => {
   const text = fc.string({ unit: "grapheme" });
   const optional = { requiredKeys: [] };
-  const runs = fc.record({
-    workload: text,
-    options: fc.record({
-      seed: fc.maxSafeNat(),
-      nodes: fc.nat(),
-      faults: fc.subarray([...FAULT_KINDS]),
-      operations: fc.nat(),
-      durationMs: fc.double({ noNaN: true, noDefaultInfinity: true, min: 0 }),
-      nodeOptions: fc.record({ rpcTimeoutMs: fc.nat() }, optional),
-      interventions: fc.array(fc.record({
-        atMs: fc.nat(),
-        kind: fc.constant("send" as const),
-        src: text,
-        dest: text,
-        body: fc.record({ type: text, value: fc.jsonValue() }),
-      })),
-    }, { requiredKeys: ["seed"] }),
-    leavesOut: fc.boolean(),
-    isCalm: fc.boolean(),
-    hasDisks: fc.boolean(),
-    hasPlainElections: fc.boolean(),
-    source: text,
-  }, { requiredKeys: ["workload", "options"] });
+  const runs = fc.record(
+    {
+      workload: text,
+      options: fc.record(
+        {
+          seed: fc.maxSafeNat(),
+          nodes: fc.nat(),
+          faults: fc.subarray([...FAULT_KINDS]),
+          operations: fc.nat(),
+          durationMs: fc.double({
+            noNaN: true,
+            noDefaultInfinity: true,
+            min: 0,
+          }),
+          nodeOptions: fc.record({ rpcTimeoutMs: fc.nat() }, optional),
+          interventions: fc.array(fc.record({
+            atMs: fc.nat(),
+            kind: fc.constant("send" as const),
+            src: text,
+            dest: text,
+            body: fc.record({ type: text, value: fc.jsonValue() }),
+          })),
+        },
+        { requiredKeys: ["seed"] },
+      ),
+      leavesOut: fc.boolean(),
+      isCalm: fc.boolean(),
+      hasDisks: fc.boolean(),
+      hasPlainElections: fc.boolean(),
+      source: text,
+    },
+    { requiredKeys: ["workload", "options"] },
+  );
   await fc.assert(fc.property(runs, async (run) => {
     const link = await encodeLink(run);
     assert(/^1\.[\w-]+$/.test(link), link);

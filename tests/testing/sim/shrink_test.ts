@@ -107,27 +107,30 @@ Deno.test("shrink: removes all faults, then nodes, then operations", async () =>
 });
 
 Deno.test("shrink: keeps only accepted runs, and tries the operations again after removing a fault", async () => {
-  const { options, runs } = await shrink({ ...FAILING, nodes: 1 }, {
-    accepts: ({ onlyFaults = [0, 1], onlyOperations = [0, 1] }) => {
-      const lacksOperation = onlyFaults.includes(0) &&
-        !onlyOperations.includes(0);
-      return Promise.resolve(onlyFaults.includes(1) && !lacksOperation);
+  const { options, runs } = await shrink(
+    { ...FAILING, nodes: 1 },
+    {
+      accepts: ({ onlyFaults = [0, 1], onlyOperations = [0, 1] }) => {
+        const lacksOperation = onlyFaults.includes(0) &&
+          !onlyOperations.includes(0);
+        return Promise.resolve(onlyFaults.includes(1) && !lacksOperation);
+      },
     },
-  });
-  assertEquals([options.onlyFaults, options.onlyOperations, runs], [
-    [1],
-    [1],
-    14,
-  ]);
+  );
+  assertEquals(
+    [options.onlyFaults, options.onlyOperations, runs],
+    [[1], [1], 14],
+  );
 });
 
 Deno.test("shrink: keeps the nodes if faults or operations are selected", async () => {
   const accepts = ({ nodes }: SimulationOptions) =>
     Promise.resolve(nodes === 1);
   for (const selection of [{ onlyFaults: [0] }, { onlyOperations: [1] }]) {
-    const { options, runs } = await shrink({ ...FAILING, ...selection }, {
-      accepts,
-    });
+    const { options, runs } = await shrink(
+      { ...FAILING, ...selection },
+      { accepts },
+    );
     assertEquals([options.nodes, runs], [2, 4]);
   }
 });

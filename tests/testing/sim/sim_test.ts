@@ -442,11 +442,10 @@ Deno.test("Random is determined by seed and stream, and evenly distributed", () 
   const counts = [0, 0, 0];
   for (let i = 0; i < 3000; i++) counts[random.int(3)]!++;
   assert(Math.min(...counts) > 850);
-  assertEquals([random.chance(0), random.chance(1), random.int(1)], [
-    false,
-    true,
-    0,
-  ]);
+  assertEquals(
+    [random.chance(0), random.chance(1), random.int(1)],
+    [false, true, 0],
+  );
   assertEquals(random.shuffle([1, 2, 3, 4]).sort(), [1, 2, 3, 4]);
 });
 
@@ -955,15 +954,18 @@ Deno.test("the metrics contain messages per operation, latencies and the time un
   });
   assertEquals(outcome, "pass");
   const { "until all know": known, ...latencies } = metrics.latencies;
-  assertEquals({ ...metrics, latencies }, {
-    operations: 50,
-    // An add takes three RPCs to nodes and one to a service; a read none.
-    messagesPerOperation: { all: 6, betweenNodes: 3, withServices: 1 },
-    latencies: {
-      add: { count: 25, medianMs: 80, p99Ms: 80, maxMs: 80 },
-      read: { count: 25, medianMs: 0, p99Ms: 0, maxMs: 0 },
+  assertEquals(
+    { ...metrics, latencies },
+    {
+      operations: 50,
+      // An add takes three RPCs to nodes and one to a service; a read none.
+      messagesPerOperation: { all: 6, betweenNodes: 3, withServices: 1 },
+      latencies: {
+        add: { count: 25, medianMs: 80, p99Ms: 80, maxMs: 80 },
+        read: { count: 25, medianMs: 0, p99Ms: 0, maxMs: 0 },
+      },
     },
-  });
+  );
   assertEquals(known!.count, 25);
   assert(known!.maxMs < 80);
 });

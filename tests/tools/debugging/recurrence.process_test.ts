@@ -62,10 +62,13 @@ async function replay(
 test("a replay waits for init_ok and for a ticker's lost message, and claims the failure only without a retry", async () => {
   const events = [
     ...operation(1, "broadcast", { message: 7 }),
-    message(500, "n0", "n1", { type: "batch", values: [6, 7] }, {
-      arrived: [],
-      lost: "partition",
-    }),
+    message(
+      500,
+      "n0",
+      "n1",
+      { type: "batch", values: [6, 7] },
+      { arrived: [], lost: "partition" },
+    ),
   ];
   const blame = {
     messages: [4],
@@ -94,9 +97,12 @@ test("a replay repeats a crash only with the same error, and a hang only without
     import.meta.url,
   )}:1:1)`;
   for (
-    const [type, symptom] of [["crash", { kind: "crash", text }], ["hang", {
-      kind: "silence",
-    }]] as const
+    const [type, symptom] of [
+      ["crash", { kind: "crash", text }],
+      ["hang", {
+        kind: "silence",
+      }],
+    ] as const
   ) {
     const [request] = operation(1, type);
     const blame = { operations: [1], symptom };

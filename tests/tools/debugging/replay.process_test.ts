@@ -37,10 +37,13 @@ test("a replay awaits replies and the attempts of answered requests, and holds b
     ask(2, "b"),
     ask(3, "a"),
     message(4, "n0", "n1", { type: "tick" }),
-    message(5, "lin-kv", "n0", { type: "read_ok", in_reply_to: 3 }, {
-      arrived: [7],
-      turn: 9,
-    }),
+    message(
+      5,
+      "lin-kv",
+      "n0",
+      { type: "read_ok", in_reply_to: 3 },
+      { arrived: [7], turn: 9 },
+    ),
     message(6, "n1", "n0", { type: "overtakes" }, { arrived: [7], turn: 8 }),
     ask(8, "a"),
   ];
@@ -72,10 +75,10 @@ Deno.test("requests that threads have swapped get their own replies", () => {
   pairing.offer(cas(2, 10));
   assert(!pairing.pair(first));
   pairing.offer(cas(9, 11));
-  assertEquals([pairing.pair(first), pairing.pair(second)], [
-    "similar",
-    "equal",
-  ]);
+  assertEquals(
+    [pairing.pair(first), pairing.pair(second)],
+    ["similar", "equal"],
+  );
   assertEquals([...pairing.bodies.values()].map(({ msg_id }) => msg_id), [
     11,
     10,

@@ -90,10 +90,13 @@ Deno.test("replay view: a silence recurs only after a watch, and without a new t
     "Replies to clients: 0 as in the stored run, 0 different.",
     "The replay has repeated the run, and its failure: n0 did not answer the marked request within 6 s.",
   ]);
-  assertEquals([
-    linesAfter([], false).at(-1),
-    linesAfter([send(0, "n0", "n1", {})], true).at(-1),
-  ], [UNSURE, UNSURE]);
+  assertEquals(
+    [
+      linesAfter([], false).at(-1),
+      linesAfter([send(0, "n0", "n1", {})], true).at(-1),
+    ],
+    [UNSURE, UNSURE],
+  );
   assertHasLines(linesAfter([reply], true), [
     "DIFFERS: the stored run has no reply",
     "The failure has not shown again.",
@@ -298,11 +301,10 @@ Deno.test("script: after a crash, a peer's message waits for the node's first ou
       send(4, "n1", "n0", {}),
       ...read(1),
     ]).inputs.map(({ message }) => message.src);
-  assertEquals([arrivalAfterCrashOf("n0"), arrivalAfterCrashOf("n1")], [[
-    "c1",
-    "c1",
-    "n1",
-  ], ["c1", "n1", "c1"]]);
+  assertEquals(
+    [arrivalAfterCrashOf("n0"), arrivalAfterCrashOf("n1")],
+    [["c1", "c1", "n1"], ["c1", "n1", "c1"]],
+  );
 });
 
 Deno.test("replay view: logs and replaced requests are shown, but no log that repeats a message", () => {

@@ -138,11 +138,10 @@ test("replay: a request that the stored run has only later is reported as early"
     timeoutMs: 0,
   });
   assertEquals(events[1], "1001 late 3, get, 0");
-  assertEquals([end.missing?.m, end.early?.m, end.surplus?.body.msg_id], [
-    3,
-    4,
-    9,
-  ]);
+  assertEquals(
+    [end.missing?.m, end.early?.m, end.surplus?.body.msg_id],
+    [3, 4, 9],
+  );
 });
 
 test("replay: an exit ends it at once", async () => {
@@ -151,11 +150,10 @@ test("replay: an exit ends it at once", async () => {
     () => "exit",
   );
   assertEquals(events, ["0 read", "0 stop"]);
-  assertEquals([end.exit?.code, end.missing?.m, end.isCancelled], [
-    1,
-    3,
-    false,
-  ]);
+  assertEquals(
+    [end.exit?.code, end.missing?.m, end.isCancelled],
+    [1, 3, false],
+  );
 });
 
 test("replay: a second init replaces the process", async () => {

@@ -28,24 +28,39 @@ import { startGyre } from "../../gallery/gyre.ts";
 const EVENTS = [
   message(-5, "c0", "n0", { type: "init", msg_id: 1 }),
   { t: 0, e: "fault", kind: "pause", node: "n1", until: 50 },
-  message(0, "c1", "n0", { type: "send", key: "7", msg: 41, msg_id: 1 }, {
-    op: 0,
-  }),
-  message(1, "n0", "lin-kv", { type: "read", key: "log_7", msg_id: 1 }, {
-    arrived: [11],
-  }),
+  message(
+    0,
+    "c1",
+    "n0",
+    { type: "send", key: "7", msg: 41, msg_id: 1 },
+    { op: 0 },
+  ),
+  message(
+    1,
+    "n0",
+    "lin-kv",
+    { type: "read", key: "log_7", msg_id: 1 },
+    { arrived: [11] },
+  ),
   message(2, "n0", "n1", { type: "copy", values: [41] }, { arrived: [102] }),
   message(11, "lin-kv", "n0", { type: "read_ok", value: 3, in_reply_to: 1 }),
   { t: 12, e: "log", node: "n0", text: "2026/12/01 00:00:00 stored 41 in 7" },
   message(13, "n0", "c1", { type: "send_ok", offset: 4, in_reply_to: 1 }),
   { t: 60, e: "log", node: "n1", text: "17 keys, 0.41 s" },
-  message(70, "n0", "n1", { type: "copy", msg_id: 41 }, {
-    arrived: [],
-    lost: "partition",
-  }),
-  message(200, "c2", "n1", { type: "poll", offsets: { 7: 0 }, msg_id: 1 }, {
-    op: 1,
-  }),
+  message(
+    70,
+    "n0",
+    "n1",
+    { type: "copy", msg_id: 41 },
+    { arrived: [], lost: "partition" },
+  ),
+  message(
+    200,
+    "c2",
+    "n1",
+    { type: "poll", offsets: { 7: 0 }, msg_id: 1 },
+    { op: 1 },
+  ),
 ];
 
 /** Returns the lines for a run's directory, without their indentation. */

@@ -180,10 +180,10 @@ test("stored run: a run outside the store is foreign, and its table has the arri
   };
   return inFolder(files, async (folder) => {
     const run = await openRun(folder);
-    assertEquals([run.isOwn, run.repeat], [
-      false,
-      join(folder, "repeat.jsonl"),
-    ]);
+    assertEquals(
+      [run.isOwn, run.repeat],
+      [false, join(folder, "repeat.jsonl")],
+    );
     assertStringIncludes(run.title ?? "", " passed: gyre test 1");
     const { messages } = await readMessageTable(run, Infinity);
     assertEquals(

@@ -57,8 +57,8 @@ Deno.test("only the second init_ok is wrong", () => {
     outputs: [JSON.parse(rejected)],
     rejected,
   });
-  assertEquals([wrong.consume(rejected), wrong.consume(rejected)], [
-    false,
-    true,
-  ]);
+  assertEquals(
+    [wrong.consume(rejected), wrong.consume(rejected)],
+    [false, true],
+  );
 });

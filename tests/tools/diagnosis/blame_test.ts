@@ -104,9 +104,12 @@ Deno.test("blame: an error that silences a node moves the blame to that node and
     const { blame, filter } = examined(
       resultOf(echo, { findings: [finding()], threadError }),
     );
-    assertEquals([blame?.node, blame?.atMs, filter], [node, 2, {
-      ends: [node],
-    }]);
+    assertEquals(
+      [blame?.node, blame?.atMs, filter],
+      [node, 2, {
+        ends: [node],
+      }],
+    );
   }
 });
 

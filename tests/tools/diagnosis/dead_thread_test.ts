@@ -65,10 +65,10 @@ Deno.test("dead thread: a failure has the fix for its error, if Gyre knows one",
   const fixesFor = (text: string) =>
     wrongCountAfter({ ...KEY_ERROR, text }).notes
       .filter(({ label }) => label === "Fix").map(({ kind }) => kind);
-  assertEquals([fixesFor(CHANGED), fixesFor("KeyError")], [
-    ["known-error"],
-    [],
-  ]);
+  assertEquals(
+    [fixesFor(CHANGED), fixesFor("KeyError")],
+    [["known-error"], []],
+  );
 });
 
 Deno.test("dead thread: the hint of a pass has that fix, too", () => {
@@ -136,18 +136,18 @@ Deno.test("dead thread: it leads a missing addition if its node then stopped tal
       sentUs: 9e6,
       line: '{"body":{"in_reply_to":1}}',
     };
-    const others = [reply, { ...messageOf("n0", "c1"), sentUs: 9e6 }, {
-      ...messageOf("n1", "n0"),
-      sentUs: 9e6,
-    }];
+    const others = [
+      reply,
+      { ...messageOf("n0", "c1"), sentUs: 9e6 },
+      { ...messageOf("n1", "n0"), sentUs: 9e6 },
+    ];
     const activity = {
       nodes: ["n0", "n1"],
       messages: [...sent, ...others],
-      history: historyOf({ f: "add", node: "n0", invokedAt: addedMs }, {
-        f: "read",
-        node: "n0",
-        invokedAt: 9000,
-      }),
+      history: historyOf(
+        { f: "add", node: "n0", invokedAt: addedMs },
+        { f: "read", node: "n0", invokedAt: 9000 },
+      ),
     };
     return findDeadThread(resultOf(undefined, {
       ...activity,
@@ -156,10 +156,10 @@ Deno.test("dead thread: it leads a missing addition if its node then stopped tal
       findings: [finding({ kind })],
     })) !== undefined;
   };
-  assertEquals([leads([2000], 3000), leads([2000], 2400, "missing-values")], [
-    true,
-    true,
-  ]);
+  assertEquals(
+    [leads([2000], 3000), leads([2000], 2400, "missing-values")],
+    [true, true],
+  );
   assertEquals({
     neverTalked: leads([], 3000),
     passedItOn: leads([2000], 1000),

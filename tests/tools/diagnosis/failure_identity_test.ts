@@ -125,11 +125,14 @@ Deno.test("rejected output must stay, but its effects may change", () => {
     true,
   );
   const repeated = { ...FAILS, ...rejecting({ kind: "repeated-reply" }) };
-  assertEquals([
-    isSame(repeated, repeated),
-    isSame(repeated, FAILS),
-    isSame(FAILS, repeated),
-  ], [true, false, false]);
+  assertEquals(
+    [
+      isSame(repeated, repeated),
+      isSame(repeated, FAILS),
+      isSame(FAILS, repeated),
+    ],
+    [true, false, false],
+  );
   const repeats = (type: string) => rejecting({ kind: "repeated-reply", type });
   assertEquals(levelOf(repeats("add"), repeats("read")), "check");
 });
@@ -150,13 +153,16 @@ Deno.test("a type of request that never succeeds must still fail in each way", (
 Deno.test("each level tells apart one more difference", () => {
   const proven = failing({ proof: "lost-value" });
   const duplicate = failing({ kind: "duplicate" });
-  assertEquals([
-    levelOf(FAILS, duplicate),
-    levelOf(FAILS, duplicate, ["overwrite", "overwrite"]),
-    levelOf(FAILS, failing({ check: "other" })),
-    levelOf(proven, FAILS),
-    levelOf(FAILS, proven),
-  ], [undefined, "cause", "kind", "check", "evidence"]);
+  assertEquals(
+    [
+      levelOf(FAILS, duplicate),
+      levelOf(FAILS, duplicate, ["overwrite", "overwrite"]),
+      levelOf(FAILS, failing({ check: "other" })),
+      levelOf(proven, FAILS),
+      levelOf(FAILS, proven),
+    ],
+    [undefined, "cause", "kind", "check", "evidence"],
+  );
 });
 
 Deno.test("only two different causes tell runs with the same problem apart", () => {
@@ -170,16 +176,22 @@ Deno.test("only two different causes tell runs with the same problem apart", () 
 
 Deno.test("crashes are of one kind if they share their line, or their text apart from its numbers", () => {
   const isAlike = (a: Changes, b: Changes) => levelOf(a, b) !== undefined;
-  assertEquals([
-    isAlike(crash("no key a", 3), crash("no key b", 3)),
-    isAlike(crash("no key a", 3), crash("no key a")),
-    isAlike(crash("at 0xc0f, line 12"), crash("at 0xab, line 3")),
-    isAlike(crash("at a.js:12"), crash("at a.js:12:5")),
-  ], [true, true, true, true]);
-  assertEquals([
-    isAlike(crash("nil map"), crash("nil pointer")),
-    isAlike(crash("nil map", 3), crash("nil pointer", 4)),
-  ], [false, false]);
+  assertEquals(
+    [
+      isAlike(crash("no key a", 3), crash("no key b", 3)),
+      isAlike(crash("no key a", 3), crash("no key a")),
+      isAlike(crash("at 0xc0f, line 12"), crash("at 0xab, line 3")),
+      isAlike(crash("at a.js:12"), crash("at a.js:12:5")),
+    ],
+    [true, true, true, true],
+  );
+  assertEquals(
+    [
+      isAlike(crash("nil map"), crash("nil pointer")),
+      isAlike(crash("nil map", 3), crash("nil pointer", 4)),
+    ],
+    [false, false],
+  );
 });
 
 Deno.test("a crash decides the kind, then a rejected line, then a finding, a hint or an early end", () => {
@@ -188,18 +200,24 @@ Deno.test("a crash decides the kind, then a rejected line, then a finding, a hin
   const malformed = (value: unknown) =>
     rejecting({ kind: "malformed-reply", values: [value] });
   const isAlike = (a: Changes, b: Changes) => levelOf(a, b) !== undefined;
-  assertEquals([
-    isAlike({ ...malformed(1), ...crash("boom") }, crash("boom")),
-    isAlike({ ...FAILS, ...malformed("a") }, malformed("b")),
-    isAlike(hinted({}), FAILS),
-    isAlike(ended("n0 is deaf"), ended("n1 is deaf")),
-  ], [true, true, true, true]);
-  assertEquals([
-    isAlike(malformed(null), malformed({})),
-    isAlike(malformed("1"), malformed(1)),
-    isAlike(hinted({}), hinted({ kind: "duplicate" })),
-    isAlike(ended("n0 is deaf"), ended("n0 is mute")),
-  ], [false, false, false, false]);
+  assertEquals(
+    [
+      isAlike({ ...malformed(1), ...crash("boom") }, crash("boom")),
+      isAlike({ ...FAILS, ...malformed("a") }, malformed("b")),
+      isAlike(hinted({}), FAILS),
+      isAlike(ended("n0 is deaf"), ended("n1 is deaf")),
+    ],
+    [true, true, true, true],
+  );
+  assertEquals(
+    [
+      isAlike(malformed(null), malformed({})),
+      isAlike(malformed("1"), malformed(1)),
+      isAlike(hinted({}), hinted({ kind: "duplicate" })),
+      isAlike(ended("n0 is deaf"), ended("n0 is mute")),
+    ],
+    [false, false, false, false],
+  );
 });
 
 Deno.test("the check's name stands for the kind of a user's finding that has none", () => {
@@ -213,11 +231,14 @@ Deno.test("the check's name stands for the kind of a user's finding that has non
 
 Deno.test("a check tells apart a late reply and an invalid line, the outcomes, and the set-up from the load", () => {
   const inLoad = { ...crash("boom"), history: historyOf({}) };
-  assertEquals([
-    levelOf(rejecting({}), rejecting({ goneClient: "c1" })),
-    levelOf(FAILS, { ...FAILS, outcome: "failed" }),
-    levelOf(crash("boom"), inLoad),
-  ], ["kind", "kind", "kind"]);
+  assertEquals(
+    [
+      levelOf(rejecting({}), rejecting({ goneClient: "c1" })),
+      levelOf(FAILS, { ...FAILS, outcome: "failed" }),
+      levelOf(crash("boom"), inLoad),
+    ],
+    ["kind", "kind", "kind"],
+  );
 });
 
 Deno.test("only the first failed check counts, also after a line that doesn't silence its node", () => {
@@ -231,10 +252,13 @@ Deno.test("only the first failed check counts, also after a line that doesn't si
 
 Deno.test("an early end after a problem, or a rejected line before a crash, is only evidence", () => {
   const rejected = rejecting({ kind: "repeated-reply" });
-  assertEquals([
-    levelOf(FAILS, { ...FAILS, failure: "n0 is deaf" }),
-    levelOf(crash("boom"), { ...rejected, ...crash("boom") }),
-  ], ["check", "check"]);
+  assertEquals(
+    [
+      levelOf(FAILS, { ...FAILS, failure: "n0 is deaf" }),
+      levelOf(crash("boom"), { ...rejected, ...crash("boom") }),
+    ],
+    ["check", "check"],
+  );
 });
 
 /** Failures that differ in each part of their identity. */

@@ -87,11 +87,14 @@ Deno.test("refusals: a store that has refused all writes is named, however few t
 Deno.test("refusals: a few are routine if another write may have stored something, or if clients send a cas", () => {
   const refuse: Script = (run) => calls(run, 2, "cas", 20);
   const write = { type: "write", key: "k" };
-  assertEquals([
-    noteOn((run) => [refuse(run), run.call("n1", "lin-kv", write)]),
-    noteOn((run) => [refuse(run), run.ask("n1", "lin-kv", write)]),
-    noteOn(refuse, "cas"),
-  ], [undefined, undefined, undefined]);
+  assertEquals(
+    [
+      noteOn((run) => [refuse(run), run.call("n1", "lin-kv", write)]),
+      noteOn((run) => [refuse(run), run.ask("n1", "lin-kv", write)]),
+      noteOn(refuse, "cas"),
+    ],
+    [undefined, undefined, undefined],
+  );
   const elsewhere = noteOn((run) => [
     refuse(run),
     run.call("n1", "seq-kv", write),

@@ -12,11 +12,15 @@ function sent(src: string, dest: string, body: object): SentMessage {
 /** The test has three requests. */
 function risksOf(messages: SentMessage[]): string[] {
   const { length } = messages;
-  const { result } = testOn(["3b"], [
-    { f: "add", value: 0 },
-    { f: "read", result: [0] },
-    { f: "read", result: [0], final: true },
-  ], { messages, messageCount: length, messagesBetweenNodes: length });
+  const { result } = testOn(
+    ["3b"],
+    [
+      { f: "add", value: 0 },
+      { f: "read", result: [0] },
+      { f: "read", result: [0], final: true },
+    ],
+    { messages, messageCount: length, messagesBetweenNodes: length },
+  );
   assertEquals(result.outcome, "valid");
   return buildCase(result).causes.map(({ kind }) => kind);
 }

@@ -30,10 +30,11 @@ test("Go: a program's own files are found, even after -trimpath or a move", () =
   }, (folder) => {
     const path = join(folder, "node");
     for (
-      const [own, standard] of [[folder, "/go/src/"], [
-        "/elsewhere",
-        "/go/src/",
-      ], ["nodes", ""]]
+      const [own, standard] of [
+        [folder, "/go/src/"],
+        ["/elsewhere", "/go/src/"],
+        ["nodes", ""],
+      ]
     ) {
       const text = [
         "path\tnodes/cmd\nmod\tnodes\t",

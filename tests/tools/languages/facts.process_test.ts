@@ -75,10 +75,10 @@ Deno.test("each runtime that prints its stacks has a signal for that, and a word
     [["a", "..."], ["a"]].map(python.stacks!.isPartial!),
     [true, false],
   );
-  assertEquals([go.hasFramePointers, python.observer!.isPortable], [
-    true,
-    true,
-  ]);
+  assertEquals(
+    [go.hasFramePointers, python.observer!.isPortable],
+    [true, true],
+  );
 });
 
 posixTest(
@@ -176,20 +176,26 @@ Deno.test("each blind spot has its kind, its bugs and a next step", () => {
 
 Deno.test("a leaky library explains its leak, and its fix ends with the code in a fence", () => {
   const [inGo, inRust] = [go.probe!.leakyLibrary!, rust.probe!.leakyLibrary!];
-  assertEquals([inGo.cause(), inGo.cause("Read"), inRust.cause()], [
-    "RPC of Maelstrom's Go library removes its callback only when the reply comes",
-    "Read of Maelstrom's Go library removes its callback only when the reply comes",
-    "the crate maelstrom-node removes a call from its table only when the reply comes",
-  ]);
+  assertEquals(
+    [inGo.cause(), inGo.cause("Read"), inRust.cause()],
+    [
+      "RPC of Maelstrom's Go library removes its callback only when the reply comes",
+      "Read of Maelstrom's Go library removes its callback only when the reply comes",
+      "the crate maelstrom-node removes a call from its table only when the reply comes",
+    ],
+  );
   const fence = "```";
-  assertEquals([inGo.details, inRust.details], [
-    `${EMBEDDED["go/fix/fix.md"]}\n${fence}go\n${
-      EMBEDDED["go/fix/call.go"]
-    }${fence}\n`,
-    `${EMBEDDED["rust/fix/fix.md"]}\n${fence}rust\n${
-      EMBEDDED["rust/fix/calls.rs"]
-    }${fence}\n`,
-  ]);
+  assertEquals(
+    [inGo.details, inRust.details],
+    [
+      `${EMBEDDED["go/fix/fix.md"]}\n${fence}go\n${
+        EMBEDDED["go/fix/call.go"]
+      }${fence}\n`,
+      `${EMBEDDED["rust/fix/fix.md"]}\n${fence}rust\n${
+        EMBEDDED["rust/fix/calls.rs"]
+      }${fence}\n`,
+    ],
+  );
 });
 
 posixTest(
@@ -198,10 +204,13 @@ posixTest(
     const folder = folderWith({ "a.d": "/t/a: /src/main.rs /my\\ src/b.rs\n" });
     const sourcesOf = (name: string) =>
       rust.sourcesOf!(join(folder, name), undefined as never);
-    assertEquals([sourcesOf("a.wasm"), sourcesOf("b")], [
-      [join(folder, "a.rs"), "/src/main.rs", "/my src/b.rs"],
-      [join(folder, "b.rs")],
-    ]);
+    assertEquals(
+      [sourcesOf("a.wasm"), sourcesOf("b")],
+      [
+        [join(folder, "a.rs"), "/src/main.rs", "/my src/b.rs"],
+        [join(folder, "b.rs")],
+      ],
+    );
   },
 );
 

@@ -54,10 +54,12 @@ test("a program for Linux is searched only in its data, and read without its deb
 });
 
 test("a file in another format, or with damaged tables, is read whole", () => {
-  const changes: [offset: number, byte: number][] = [[0, 0], [60, 0], [46, 1], [
-    64 + 37,
-    1,
-  ]];
+  const changes: [offset: number, byte: number][] = [
+    [0, 0],
+    [60, 0],
+    [46, 1],
+    [64 + 37, 1],
+  ];
   for (const [offset, byte] of changes) {
     const bytes = createElf();
     bytes[offset] = byte;

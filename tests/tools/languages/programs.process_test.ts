@@ -184,11 +184,14 @@ linuxTest(
     };
     assertEquals(chosen(two, "unique-ids/main.c"), "UniqueIds.out");
     assertEquals(chosen({ ...MAKE, "a.c": MAIN, node: ELF }, "."), "node");
-    assertEquals([
-      chosen({ "a.c": MAIN }, "."),
-      chosen({ "a.c": "#!" }, "a.c"),
-      chosen({ "a.py": "" }, "a.py"),
-    ], [undefined, undefined, undefined]);
+    assertEquals(
+      [
+        chosen({ "a.c": MAIN }, "."),
+        chosen({ "a.c": "#!" }, "a.c"),
+        chosen({ "a.py": "" }, "a.py"),
+      ],
+      [undefined, undefined, undefined],
+    );
     assertThrows(
       () => chosen(two, "util.c"),
       ProgramError,
@@ -227,17 +230,23 @@ linuxTest(
       }
       return staleExecutable(join(folder, "a"))?.step.endsWith("make") ?? false;
     };
-    assertEquals([
-      isStale({ "a.c": 1, "out/b": 2 }),
-      isStale({ "util.c": 1 }),
-      isStale({ "bin/own.c": 1 }),
-    ], [true, true, true]);
-    assertEquals([
-      isStale({ "b.c": 1 }),
-      isStale({ "util.c": 1, "out/b": 1 }),
-      isStale({ "build/made.c": 1 }),
-      isStale({ "a.c": 1, "a.dll": 2 }),
-    ], [false, false, false, false]);
+    assertEquals(
+      [
+        isStale({ "a.c": 1, "out/b": 2 }),
+        isStale({ "util.c": 1 }),
+        isStale({ "bin/own.c": 1 }),
+      ],
+      [true, true, true],
+    );
+    assertEquals(
+      [
+        isStale({ "b.c": 1 }),
+        isStale({ "util.c": 1, "out/b": 1 }),
+        isStale({ "build/made.c": 1 }),
+        isStale({ "a.c": 1, "a.dll": 2 }),
+      ],
+      [false, false, false, false],
+    );
     const folder = folderWith({
       "a.c": MAIN,
       a: ELF,

@@ -30,10 +30,10 @@ for (const [name, args] of Object.entries(PRINTS)) {
     const shim = { bin: join(folder, "shims", name), args };
     const env = { MANAGER: folder, GONE: "1" };
     const direct = askThroughShim({ ...shim, env }, folder)!;
-    assertEquals([basename(direct.bin), direct.env?.["GONE"]], [
-      name,
-      undefined,
-    ]);
+    assertEquals(
+      [basename(direct.bin), direct.env?.["GONE"]],
+      [name, undefined],
+    );
     const { stdout } = spawnSync(direct.bin, direct.args, {
       env: direct.env,
       encoding: "utf8",

@@ -151,10 +151,10 @@ posixTest(
 posixTest("in virtual time, Deno gets a cache with only its downloads", () => {
   const directory = folderWith();
   assertEquals(
-    javascript.variables!({ DENO_DIR: "/own", NODE_OPTIONS: "-own" }, {
-      ...EARLY,
-      directory,
-    }),
+    javascript.variables!(
+      { DENO_DIR: "/own", NODE_OPTIONS: "-own" },
+      { ...EARLY, directory },
+    ),
     {
       DENO_NO_UPDATE_CHECK: "1",
       TSX_DISABLE_CACHE: "1",
@@ -166,14 +166,14 @@ posixTest("in virtual time, Deno gets a cache with only its downloads", () => {
     pathsIn(join(directory, "deno")).map((path) => Deno.readLinkSync(path)),
     ["/own/npm", "/own/remote"],
   );
-  const env = javascript.variables!({ XDG_CACHE_HOME: "/c" }, {
-    ...VIRTUAL,
-    directory: folderWith(),
-  });
-  assertEquals([
-    Deno.readLinkSync(`${env["DENO_DIR"]}/npm`),
-    env["NODE_OPTIONS"],
-  ], ["/c/deno/npm", undefined]);
+  const env = javascript.variables!(
+    { XDG_CACHE_HOME: "/c" },
+    { ...VIRTUAL, directory: folderWith() },
+  );
+  assertEquals(
+    [Deno.readLinkSync(`${env["DENO_DIR"]}/npm`), env["NODE_OPTIONS"]],
+    ["/c/deno/npm", undefined],
+  );
 });
 
 Deno.test("locks are a blind spot if a traced program has threads, and none has stopped at one", () => {
@@ -187,24 +187,27 @@ Deno.test("locks are a blind spot if a traced program has threads, and none has 
   const bugs = (runtime: Runtime, changes: Partial<Coverage> = {}) =>
     runtime.blindSpots({ ...search, ...changes }).map(({ bugs }) => bugs);
   const LOCKS = "thread switches at locks";
-  assertEquals([bugs(go), bugs(c), bugs(rust)], [[LOCKS], [LOCKS], [
-    LOCKS,
-    "races between atomic operations",
-  ]]);
-  assertEquals([
-    bugs(go, { locks: "stopped" }),
-    bugs(go, { machine: "real" }),
-    bugs(go, { hasThreads: false }),
-  ], [[], [], []]);
+  assertEquals(
+    [bugs(go), bugs(c), bugs(rust)],
+    [[LOCKS], [LOCKS], [LOCKS, "races between atomic operations"]],
+  );
+  assertEquals(
+    [
+      bugs(go, { locks: "stopped" }),
+      bugs(go, { machine: "real" }),
+      bugs(go, { hasThreads: false }),
+    ],
+    [[], [], []],
+  );
   for (const runtime of [c, rust, jvm, python]) {
     assertEquals(bugs(runtime, { hasThreads: false, detectsRaces: false }), []);
   }
   const step = (machine: Coverage["machine"]) =>
     jvm.blindSpots({ ...search, machine })[0]!.step.split(" without")[0];
-  assertEquals([step("real"), step("traced")], [
-    "look for n++",
-    "Gyre switches them only at system calls: look for n++",
-  ]);
+  assertEquals(
+    [step("real"), step("traced")],
+    ["look for n++", "Gyre switches them only at system calls: look for n++"],
+  );
 });
 
 Deno.test("Rust: the first panic has its message and its place, but not its thread's id", () => {
@@ -278,15 +281,18 @@ Deno.test("Java: a thread is blocked at a monitor or a lock, but not in other wa
       "\tat A.g(A.java:2)",
     ], false)?.call;
   const LOCK = "locks.ReentrantLock.lock";
-  assertEquals([call("BLOCKED", "x"), call("WAITING", LOCK)], [
-    "synchronized",
-    "ReentrantLock.lock",
-  ]);
-  assertEquals([
-    call("RUNNABLE", LOCK),
-    call("WAITING", "Queue.take"),
-    call("BLOCKED", "x", ""),
-  ], [undefined, undefined, undefined]);
+  assertEquals(
+    [call("BLOCKED", "x"), call("WAITING", LOCK)],
+    ["synchronized", "ReentrantLock.lock"],
+  );
+  assertEquals(
+    [
+      call("RUNNABLE", LOCK),
+      call("WAITING", "Queue.take"),
+      call("BLOCKED", "x", ""),
+    ],
+    [undefined, undefined, undefined],
+  );
 });
 
 Deno.test(".NET, Ruby and C: only the user's frames count", () => {
@@ -330,11 +336,10 @@ posixTest(
         "error: b",
         "    at file:///b.ts:3:4",
       ),
-      [[3, "Error: a", "/a.js:2", "[/node_modules/x.js:1:1]"], [
-        5,
-        "error: b",
-        "file:///b.ts:3:4",
-      ]],
+      [
+        [3, "Error: a", "/a.js:2", "[/node_modules/x.js:1:1]"],
+        [5, "error: b", "file:///b.ts:3:4"],
+      ],
     );
     assertEquals(
       errorsIn(javascript, "/a.js:2", "text", "(Use `node --trace-uncaught"),

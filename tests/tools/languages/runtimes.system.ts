@@ -148,10 +148,10 @@ Deno.test("runtimes: a script or a jar that the system can't start gets its inte
     /^gyre test: starting node.py with python3. Maelstrom needs more: .*#!.*chmod \+x .*\n$/,
   );
   for (
-    const [file, more] of [["node.js", /env node/], [
-      "node.jar",
-      /java -jar/,
-    ]] as const
+    const [file, more] of [
+      ["node.js", /env node/],
+      ["node.jar", /java -jar/],
+    ] as const
   ) {
     const { stdout, stderr } = await project.gyre(`${ECHO} --bin ${file} it`);
     match(stdout, /I am it/);

@@ -11,8 +11,7 @@ const MODULE = { "go.mod": "module example\ngo 1.21\n" };
 const NODE = bugsFile("go/node.go");
 
 /** An echo node that needs `node.go`, and logs its name and its path. */
-const goMain = (name: string) =>
-  `package main
+const goMain = (name: string) => `package main
 import "os"
 func main() {
 	println("${name}", os.Args[0])

@@ -32,11 +32,10 @@ function changed(
 
 test("leaks: a leak behind a deadline of 100 s is found, and confirmed with all nodes", async () =>
   match(
-    await textOf({
-      leak: "after-deadline",
-      deadlineMs: 100_000,
-      spreads: "batches",
-    }, { nodes: 5 }),
+    await textOf(
+      { leak: "after-deadline", deadlineMs: 100_000, spreads: "batches" },
+      { nodes: 5 },
+    ),
     /^Leak: each RPC that gets no reply leaves (9\d|100) bytes behind.*\n {2}node.go:9 .* objects after .* lost RPCs\nThe same run without loss kept nothing there\.\nThe run had 3 nodes, and a run with all 5 confirmed it\./,
   ));
 

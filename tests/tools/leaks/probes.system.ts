@@ -97,8 +97,11 @@ Deno.test("Rust's probe names crates, tasks, and the table of maelstrom-node", a
       string,
       string,
     ];
-  const manifest = (name: string, target: string, path: string) =>
-    `package = { name = "${name}", version = "0.1.0", edition = "2021" }
+  const manifest = (
+    name: string,
+    target: string,
+    path: string,
+  ) => `package = { name = "${name}", version = "0.1.0", edition = "2021" }
     ${target}\nname = "${name}"\npath = "${path}"\n[dependencies]`;
   // These imitate the crates: they have the same paths of functions.
   write(project, {

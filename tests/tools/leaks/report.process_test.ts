@@ -67,11 +67,12 @@ test("leaks: a run is stored with its samples, its log and the library's fix", a
     lineSample({ live: { a: held }, control: { a: held } }),
     lineSample({ rounds: 2 }),
   ];
-  const sites = [SITE, { ...SITE, line: 2, variable: "v" }, {
-    ...SITE,
-    line: 3,
-    unit: "goroutine",
-  }, { ...SITE, line: 4, unit: "task" }];
+  const sites = [
+    SITE,
+    { ...SITE, line: 2, variable: "v" },
+    { ...SITE, line: 3, unit: "goroutine" },
+    { ...SITE, line: 4, unit: "task" },
+  ];
   const library = {
     cause: () => "it leaks",
     fix: "mend it",
@@ -91,16 +92,14 @@ test("leaks: a run is stored with its samples, its log and the library's fix", a
   const [first, second] = read("samples.jsonl").split("\n", 2).map((line) =>
     JSON.parse(line)
   );
-  assertEquals([first.live, first.control, second.live, second.control], [
-    [held],
-    [held],
-    [],
-    undefined,
-  ]);
-  assertEquals([read("node-logs/n1.log"), read("fix.md")], [
-    "one\ntwo\n",
-    "The code\n",
-  ]);
+  assertEquals(
+    [first.live, first.control, second.live, second.control],
+    [[held], [held], [], undefined],
+  );
+  assertEquals(
+    [read("node-logs/n1.log"), read("fix.md")],
+    ["one\ntwo\n", "The code\n"],
+  );
   assertEquals(outline(read("index.html")), [
     "Leak: each lost message leaves 80 bytes behind, even after the network has healed.",
     "Your code",

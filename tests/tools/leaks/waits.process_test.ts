@@ -55,26 +55,27 @@ test("waits: in no question does a node's timer fire late", async () => {
 });
 
 /** Sends four heartbeats a second, and reports each, and each silence of its peer. */
-const beating = (
-  start: (host: Host) => { onBeat?(): void; onSilence(): void },
-  timeoutMs = 10_000,
-): Program =>
-(host) => {
-  const { onBeat, onSilence } = start(host);
-  let heardMs: number | undefined = host.nowMs();
-  host.every(250, () => {
-    if (heardMs !== undefined && host.nowMs() > heardMs + timeoutMs) {
-      heardMs = undefined;
-      onSilence();
-    }
-    host.send(host.peers[0]!, { type: "beat" });
-    onBeat?.();
-  });
-  return ({ type, msg_id }, src) => {
-    if (type === "beat") heardMs = host.nowMs();
-    else host.send(src, { type: `${type}_ok`, in_reply_to: msg_id });
+const beating =
+  (
+    start: (host: Host) => { onBeat?(): void; onSilence(): void },
+    timeoutMs = 10_000,
+  ): Program =>
+  (host) => {
+    const { onBeat, onSilence } = start(host);
+    let heardMs: number | undefined = host.nowMs();
+    host.every(250, () => {
+      if (heardMs !== undefined && host.nowMs() > heardMs + timeoutMs) {
+        heardMs = undefined;
+        onSilence();
+      }
+      host.send(host.peers[0]!, { type: "beat" });
+      onBeat?.();
+    });
+    return ({ type, msg_id }, src) => {
+      if (type === "beat") heardMs = host.nowMs();
+      else host.send(src, { type: `${type}_ok`, in_reply_to: msg_id });
+    };
   };
-};
 
 test("waits: a table that only an outage empties leaks in a healthy cluster", async () => {
   const program = beating((host) => {

@@ -110,10 +110,10 @@ Deno.test("words: a unit starts where its number becomes readable", () => {
       "1 GB",
     ],
   );
-  assertEquals([amount("threads", 12_345), amount("files", 1)], [
-    "12,300 threads",
-    "1 open file",
-  ]);
+  assertEquals(
+    [amount("threads", 12_345), amount("files", 1)],
+    ["12,300 threads", "1 open file"],
+  );
   assertEquals([119e3, 120e3, 7199e3, 7200e3].map(duration), [
     "119 virtual seconds",
     "2 virtual minutes",
@@ -229,9 +229,11 @@ Deno.test("words: a leak by size says what it grows with", () => {
     ],
   );
   assertEquals(
-    bySize(leak({ per: undefined, resource: "threads" }), {}, {
-      probeFailure: "boom",
-    }),
+    bySize(
+      leak({ per: undefined, resource: "threads" }),
+      {},
+      { probeFailure: "boom" },
+    ),
     [
       "Leak: n1 has more and more threads.",
       "Its peers were silent for 5 virtual minutes. It got nothing new to remember,",
@@ -319,11 +321,15 @@ Deno.test("words: a leak with loss is compared with the run without it", () => {
       ...run,
     });
   assertEquals(
-    lost({}, {}, {
-      entries: 1234,
-      isRealTime: true,
-      allNodes: { nodes: 5, outcome: "confirmed" },
-    }),
+    lost(
+      {},
+      {},
+      {
+        entries: 1234,
+        isRealTime: true,
+        allNodes: { nodes: 5, outcome: "confirmed" },
+      },
+    ),
     [
       "Leak: each RPC that gets no reply leaves 80 bytes behind, even after the network has healed.",
       "  Callback    40 objects after 150 lost RPCs",
@@ -334,9 +340,11 @@ Deno.test("words: a leak with loss is compared with the run without it", () => {
     ],
   );
   assertEquals(
-    lost({ per: "request" }, { unit: "task" }, {
-      allNodes: { nodes: 5, outcome: unknown("interrupted") },
-    }).slice(0, -1),
+    lost(
+      { per: "request" },
+      { unit: "task" },
+      { allNodes: { nodes: 5, outcome: unknown("interrupted") } },
+    ).slice(0, -1),
     [
       "Leak: each request with new data leaves 0.8 tasks behind, with or without loss.",
       "  Callback    40 tasks after 30 requests",
@@ -346,9 +354,11 @@ Deno.test("words: a leak with loss is compared with the run without it", () => {
     ],
   );
   assertEquals(
-    lost({ per: "request", needsLoss: true, needsSilentService: true }, {
-      withoutLoss: { objects: 0, bytes: 0 },
-    }, { silencesServices: true, stuck: [SITE] }).slice(0, -1),
+    lost(
+      { per: "request", needsLoss: true, needsSilentService: true },
+      { withoutLoss: { objects: 0, bytes: 0 } },
+      { silencesServices: true, stuck: [SITE] },
+    ).slice(0, -1),
     [
       "Leak, but only if a service doesn't answer: once a message has got lost, each further request leaves 80 bytes behind, even after the service is back.",
       "  Callback    40 objects after 30 requests",
@@ -365,23 +375,26 @@ Deno.test("words: a leak with loss is compared with the run without it", () => {
 Deno.test("words: a leak without loss says whether it follows requests or time", () => {
   const first = (question: "healthy" | "outage", per: Leak["per"], last = {}) =>
     withProbe(leak({ per }), { question, sites: [SITE] }, last).slice(0, 3);
-  assertEquals([
-    first("healthy", "hour"),
-    first("healthy", "request"),
-    first("outage", "message", { rpcs: 10 }),
-  ], [[
-    "Leak: in a healthy cluster without new data, the nodes grow by 80 bytes an hour.",
-    "  Callback    40 objects after 8 seconds",
-    "It follows time, also without requests; 10 messages between the nodes arrived meanwhile.",
-  ], [
-    "Leak: in a healthy cluster without new data, the nodes grow by 80 bytes for each request.",
-    "  Callback    40 objects after 30 requests",
-    "It follows the requests, although they add no data: it stops without them.",
-  ], [
-    "Leak: in a long outage without new data, the nodes grow by 80 bytes for each lost message.",
-    "  Callback    40 objects after 200 lost messages",
-    "It follows the length of the outage, also without requests.",
-  ]]);
+  assertEquals(
+    [
+      first("healthy", "hour"),
+      first("healthy", "request"),
+      first("outage", "message", { rpcs: 10 }),
+    ],
+    [[
+      "Leak: in a healthy cluster without new data, the nodes grow by 80 bytes an hour.",
+      "  Callback    40 objects after 8 seconds",
+      "It follows time, also without requests; 10 messages between the nodes arrived meanwhile.",
+    ], [
+      "Leak: in a healthy cluster without new data, the nodes grow by 80 bytes for each request.",
+      "  Callback    40 objects after 30 requests",
+      "It follows the requests, although they add no data: it stops without them.",
+    ], [
+      "Leak: in a long outage without new data, the nodes grow by 80 bytes for each lost message.",
+      "  Callback    40 objects after 200 lost messages",
+      "It follows the length of the outage, also without requests.",
+    ]],
+  );
   assertEquals([
     first("healthy", "hour", { delivered: 2 })[2],
     first("healthy", undefined)[2],
@@ -417,9 +430,12 @@ Deno.test("words: a leak of late or repeated replies names its proof", () => {
 Deno.test("words: lingering memory is a leak only if the workload limits its time", () => {
   const lingering = { sites: [SITE] as const, stayMs: 345_000 };
   assertEquals(
-    withProbe(leak(), { question: "lost", sites: [SITE], lingering }, {}, {
-      maxCallbackLifetimeMs: 3000,
-    }),
+    withProbe(
+      leak(),
+      { question: "lost", sites: [SITE], lingering },
+      {},
+      { maxCallbackLifetimeMs: 3000 },
+    ),
     [
       "Leak: the memory of an RPC that gets no reply stays for about 350 s, but in this workload it must be gone after 3 s.",
       "  Callback    40 objects",
@@ -463,27 +479,30 @@ Deno.test("words: a pass lists what it has tried, and what it has not", () => {
   const unchecked = (run: Partial<ByLine>) =>
     withProbe(PASS, run).at(-1)!.split("; ").slice(2);
   const failed = { count: 4, unchecked: unknown("interrupted") };
-  assertEquals([
-    unchecked({
-      lateReplies: { count: 0 },
-      withSilentServices: { verdict: PASS, lost: 0, lateReplies: failed },
-    }),
-    unchecked({
-      lateReplies: failed,
-      withSilentServices: { verdict: unknown("too-few"), lost: 1 },
-    }),
-    unchecked({ lateReplies: { count: 1 } }),
-  ], [[
-    "requests to services that get no reply (the nodes sent none in that run)",
-    "late or repeated replies of peers (none of their messages had an 'in_reply_to')",
-    "late or repeated replies of services (in that run, interrupted).",
-  ], [
-    "requests to services that get no reply (in that run, the program sent too little to tell)",
-    "late or repeated replies of peers (in that run, interrupted)",
-    "late or repeated replies of services (they come after that run).",
-  ], [
-    "replies that are only seconds late, or miss a timeout of more than 65 s.",
-  ]]);
+  assertEquals(
+    [
+      unchecked({
+        lateReplies: { count: 0 },
+        withSilentServices: { verdict: PASS, lost: 0, lateReplies: failed },
+      }),
+      unchecked({
+        lateReplies: failed,
+        withSilentServices: { verdict: unknown("too-few"), lost: 1 },
+      }),
+      unchecked({ lateReplies: { count: 1 } }),
+    ],
+    [[
+      "requests to services that get no reply (the nodes sent none in that run)",
+      "late or repeated replies of peers (none of their messages had an 'in_reply_to')",
+      "late or repeated replies of services (in that run, interrupted).",
+    ], [
+      "requests to services that get no reply (in that run, the program sent too little to tell)",
+      "late or repeated replies of peers (in that run, interrupted)",
+      "late or repeated replies of services (they come after that run).",
+    ], [
+      "replies that are only seconds late, or miss a timeout of more than 65 s.",
+    ]],
+  );
   assertEquals(
     withProbe(PASS, {
       withSilentServices: {
@@ -538,10 +557,11 @@ Deno.test("words: without a verdict, the partial findings are no proof", () => {
     ],
   );
   assertEquals(
-    withProbe(unknown("out-of-time"), { question: "lost" }, {
-      unanswered: 900,
-      rpcs: 30,
-    }).filter((line) => line.includes("A pass")),
+    withProbe(
+      unknown("out-of-time"),
+      { question: "lost" },
+      { unanswered: 900, rpcs: 30 },
+    ).filter((line) => line.includes("A pass")),
     ["In 3 rounds with lost messages, the nodes lost only 20 RPCs. A pass needs 100."],
   );
   assertEquals(
@@ -568,8 +588,11 @@ Deno.test("words: without a verdict, the partial findings are no proof", () => {
       "The run had 3 nodes.",
     ],
   );
-  assertEquals([
-    withProbe(unknown("no-probe"), {}).slice(1),
-    withProbe(unknown("no-probe", { probeFailure: "boom" }), {}).slice(1),
-  ], [["To get one, …"], []]);
+  assertEquals(
+    [
+      withProbe(unknown("no-probe"), {}).slice(1),
+      withProbe(unknown("no-probe", { probeFailure: "boom" }), {}).slice(1),
+    ],
+    [["To get one, …"], []],
+  );
 });

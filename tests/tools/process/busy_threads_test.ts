@@ -7,10 +7,10 @@ import {
 Deno.test("a thread's CPU time is that of the user and the system, whatever its name", () => {
   const line = (id: number, name: string) =>
     `${id} (${name}) R 1 2 3 4 5 6 7 8 9 10 ${id} 200 13 14\n`;
-  assertEquals([...parseCpuTimes(line(17, "a) b") + line(18, "c"))], [[
-    17,
-    2170,
-  ], [18, 2180]]);
+  assertEquals(
+    [...parseCpuTimes(line(17, "a) b") + line(18, "c"))],
+    [[17, 2170], [18, 2180]],
+  );
 });
 
 Deno.test("a process is busy if its threads have used 100 ms together, and the busiest comes first", () => {

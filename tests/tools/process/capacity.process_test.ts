@@ -36,10 +36,10 @@ test("open files limit the processes, too", () => {
 test("a machine is full if a timer is late or memory is short, and otherwise free if a core is idle", () => {
   using _ = replaced(process, { platform: "linux" });
   const memory = (free: number) => ({ totalBytes: 8e9, freeBytes: () => free });
-  assertEquals([
-    judgeLoad(65, 0.4, memory(1e9)),
-    judgeLoad(65, 0.39, memory(1e9)),
-  ], ["free", "busy"]);
+  assertEquals(
+    [judgeLoad(65, 0.4, memory(1e9)), judgeLoad(65, 0.39, memory(1e9))],
+    ["free", "busy"],
+  );
   assertEquals(
     [judgeLoad(66, 9, memory(1e9)), judgeLoad(50, 9, memory(0.9e9))],
     ["full", "full"],
@@ -51,10 +51,10 @@ test("a machine is full if a timer is late or memory is short, and otherwise fre
 test("a machine stays free if five of six samples are", async () => {
   const judge = (...loads: Load[]) =>
     staysFree({ load: () => Promise.resolve(loads.shift() ?? "free") });
-  assertEquals([await judge("full"), await judge("busy", "busy")], [
-    true,
-    false,
-  ]);
+  assertEquals(
+    [await judge("full"), await judge("busy", "busy")],
+    [true, false],
+  );
 });
 
 test("outside Deno, the usable cores also respect a quota", () => {

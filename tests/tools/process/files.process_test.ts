@@ -47,21 +47,24 @@ posixTest(
     truncateSync(join(folder, "huge"), 20e6 - 1);
     Deno.symlinkSync(join(folder, "empty"), join(folder, "link"));
     const { kept, dropped } = readNodeFiles(folder)!;
-    assertEquals([
-      [...kept].map(([name, bytes]) => `${name} ${bytes}`),
-      dropped,
-    ], [["empty ", "sub/.small ab"], 1]);
+    assertEquals(
+      [[...kept].map(([name, bytes]) => `${name} ${bytes}`), dropped],
+      [["empty ", "sub/.small ab"], 1],
+    );
   },
 );
 
 test("a run's folder is the nodes' temporary one, and their logs don't show its random name", () => {
   const folder = createRunFolder();
   const { cwd, env } = nodeWorkplaceIn(folder);
-  assertEquals([existsSync(cwd), env], [true, {
-    TMPDIR: cwd,
-    TMP: cwd,
-    TEMP: cwd,
-  }]);
+  assertEquals(
+    [existsSync(cwd), env],
+    [true, {
+      TMPDIR: cwd,
+      TMP: cwd,
+      TEMP: cwd,
+    }],
+  );
   const log = Buffer.from(`_é ${basename(folder)} ${basename(folder)}`)
     .subarray(1);
   assertEquals(

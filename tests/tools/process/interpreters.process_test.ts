@@ -76,15 +76,18 @@ posixTest(
 posixTest(
   "a startable script, an unknown language and a folder get no interpreter",
   () => {
-    assertEquals([
-      start("#!/bin/sh", {}, EXECUTABLE),
-      start("", { files: /\.other$/ }),
-    ], [undefined, undefined]);
+    assertEquals(
+      [start("#!/bin/sh", {}, EXECUTABLE), start("", { files: /\.other$/ })],
+      [undefined, undefined],
+    );
     const folder = folderWith({ "a.py/x": "" });
-    assertEquals([
-      findInterpreter(join(folder, "a.py")),
-      findInterpreter(join(folder, "b.py")),
-    ], [undefined, undefined]);
+    assertEquals(
+      [
+        findInterpreter(join(folder, "a.py")),
+        findInterpreter(join(folder, "b.py")),
+      ],
+      [undefined, undefined],
+    );
   },
 );
 
@@ -93,14 +96,14 @@ posixTest(
   () => {
     const binOf = (name: string, printsPath?: string) =>
       start("", { interpreter: [name], ...printsPath && { printsPath } }).bin;
-    assertEquals([
-      binOf(parse(process.execPath).name),
-      binOf("missing", "/real"),
-    ], [process.execPath, undefined]);
-    assertEquals([binOf("toy", "/real"), binOf("broken", "/real")], [
-      "/real",
-      "broken",
-    ]);
+    assertEquals(
+      [binOf(parse(process.execPath).name), binOf("missing", "/real")],
+      [process.execPath, undefined],
+    );
+    assertEquals(
+      [binOf("toy", "/real"), binOf("broken", "/real")],
+      ["/real", "broken"],
+    );
   },
 );
 
@@ -118,14 +121,17 @@ posixTest(
       args: ["-u", "a.toy"],
       forMaelstrom: "chmod +x a.toy, with that environment activated",
     });
-    assertEquals([withOwn("").bin, withOwn("", "broken").bin], [
-      "toy",
-      "/real",
-    ]);
-    assertEquals([
-      withOwn("#!/usr/bin/env toy3").bin,
-      withOwn("#!/usr/bin/env -S B=1 toy -u").bin,
-    ], ["/usr/bin/env", "/usr/bin/env"]);
+    assertEquals(
+      [withOwn("").bin, withOwn("", "broken").bin],
+      ["toy", "/real"],
+    );
+    assertEquals(
+      [
+        withOwn("#!/usr/bin/env toy3").bin,
+        withOwn("#!/usr/bin/env -S B=1 toy -u").bin,
+      ],
+      ["/usr/bin/env", "/usr/bin/env"],
+    );
   },
 );
 
@@ -191,9 +197,11 @@ posixTest(
       scripts?: Scripts,
       aliases = ["missing", "toy"],
     ) => {
-      const found = start("", { aliases }, {
-        find: (path) => interpretOnWindows(path, scripts, named),
-      });
+      const found = start(
+        "",
+        { aliases },
+        { find: (path) => interpretOnWindows(path, scripts, named) },
+      );
       assertEquals(found?.forMaelstrom, found && "a .cmd file that starts it");
       return found && [found.interpreter, found.bin, ...found.args];
     };

@@ -88,14 +88,10 @@ test("a real node gets its arguments, folder and variables", async () => {
     isPiped: true,
   });
   const { command, options: { cwd, env } } = piped.child;
-  assertEquals([
-    command,
-    cwd,
-    env!["A"],
-    env!["B"],
-    env!["NO_COLOR"],
-    piped.node.pid,
-  ], [["piped", "node", "x"], "/work", "1", "2", "1", 4242]);
+  assertEquals(
+    [command, cwd, env!["A"], env!["B"], env!["NO_COLOR"], piped.node.pid],
+    [["piped", "node", "x"], "/work", "1", "2", "1", 4242],
+  );
   using plain = await start();
   assertEquals(plain.child.command, ["node"]);
 });
@@ -141,11 +137,10 @@ test("a real node's exit ends its children, and is reported after its last outpu
   assertEquals(node.unfinished, "b");
   child.end(3);
   const exit = { code: 3, signal: null };
-  assertEquals([await node.exited, node.log, run.timers.size], [
-    exit,
-    ["log"],
-    0,
-  ]);
+  assertEquals(
+    [await node.exited, node.log, run.timers.size],
+    [exit, ["log"], 0],
+  );
   assertEquals(events.filter((event) => event !== "SIGKILL"), [
     "a",
     "b",
@@ -158,10 +153,13 @@ test("a real node's exit ends its children, and is reported after its last outpu
 test("a real node gets 300 ms to stop, and its output may then stay open for 1 s", async () => {
   using run = await start();
   const stopped = run.node.stop();
-  assertEquals([run.events, run.child.stdin.writableEnded], [[
-    "SIGCONT",
-    "SIGTERM",
-  ], true]);
+  assertEquals(
+    [run.events, run.child.stdin.writableEnded],
+    [[
+      "SIGCONT",
+      "SIGTERM",
+    ], true],
+  );
   run.fire(300);
   assertEquals(run.events.at(-1), "SIGKILL");
   run.child.emit("exit", null, "SIGKILL");
@@ -187,10 +185,10 @@ test("the option `kill` replaces a real node's own kills, after a slow stop and 
 });
 
 test("only a runtime that understands it gets a signal, and its stacks go to the log", async () => {
-  using run = await start({ onLoop: () => run.events.push("loop") }, {
-    sh: "\x7fELF",
-    java: "",
-  });
+  using run = await start(
+    { onLoop: () => run.events.push("loop") },
+    { sh: "\x7fELF", java: "" },
+  );
   const { node, child, events } = run;
   node.askProbe();
   const dumped = node.dumpStacks();
@@ -199,9 +197,10 @@ test("only a runtime that understands it gets a signal, and its stacks go to the
   await setImmediate();
   run.fire(2000);
   await dumped;
-  assertEquals([events, node.log], [["SIGQUIT 5000002", "SIGQUIT 5000002"], [
-    "stack",
-  ]]);
+  assertEquals(
+    [events, node.log],
+    [["SIGQUIT 5000002", "SIGQUIT 5000002"], ["stack"]],
+  );
   child.end(0);
   await node.exited;
   events.length = 0;
@@ -249,12 +248,10 @@ test("a real machine starts its programs in a folder of its own, and removes tha
       onLine() {},
     });
     const { cwd, env } = started.at(-1)!.options;
-    assertEquals([cwd, env!["TMPDIR"], env!["TMP"], existsSync(cwd!)], [
-      machine.cwd,
-      machine.cwd,
-      "own",
-      true,
-    ]);
+    assertEquals(
+      [cwd, env!["TMPDIR"], env!["TMP"], existsSync(cwd!)],
+      [machine.cwd, machine.cwd, "own", true],
+    );
     await node.stop();
     machine.close();
     assertEquals(existsSync(cwd!), false);

@@ -63,9 +63,15 @@ Deno.test("an experiment acts at every second lock, or always at its only place 
     place: placeAt(1),
     node: "n0",
   }, last);
-  assertEquals([decisions, waits], [[stall, undefined, undefined], [{
-    node: "n0",
-    fromMs: 5,
-    untilMs: 7,
-  }]]);
+  assertEquals(
+    [decisions, waits],
+    [
+      [stall, undefined, undefined],
+      [{
+        node: "n0",
+        fromMs: 5,
+        untilMs: 7,
+      }],
+    ],
+  );
 });

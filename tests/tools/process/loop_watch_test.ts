@@ -109,10 +109,10 @@ Deno.test("a node spins only after half a second", () => {
       i < 999 ? { waits: i < 998, sends: i < outputs } : { pausedUs }
     ).isSpinning;
   for (const outputs of [1, 2]) {
-    assertEquals([spins(500_000, outputs), spins(500_001, outputs)], [
-      false,
-      true,
-    ]);
+    assertEquals(
+      [spins(500_000, outputs), spins(500_001, outputs)],
+      [false, true],
+    );
   }
   assertEquals(spins(9e6, 0), false);
 });

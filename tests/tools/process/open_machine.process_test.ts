@@ -52,11 +52,14 @@ test("virtual time starts on its date, and each process gets its own id", async 
     pace,
     date: "2024-03-05",
   });
-  assertEquals([isVirtual, new Date(dateMs).toISOString().slice(0, 19), ids], [
-    true,
-    "2024-03-05T00:00:00",
-    [0, 1].map((index) => firstProcessId(idPoolOf(1), index)),
-  ]);
+  assertEquals(
+    [isVirtual, new Date(dateMs).toISOString().slice(0, 19), ids],
+    [
+      true,
+      "2024-03-05T00:00:00",
+      [0, 1].map((index) => firstProcessId(idPoolOf(1), index)),
+    ],
+  );
   const earliestMs = Date.parse(firstOfMonth());
   assert((await runTwice({ pace })).dateMs >= earliestMs);
 });

@@ -20,11 +20,10 @@ Deno.test("output: the log has no empty lines and none of a probe, and the last 
   output.stderr(Buffer.from("x\n\nprobe\ny"));
   assertEquals([lines, output.unfinished, output.log], [["a"], "b", ["x"]]);
   output.close();
-  assertEquals([lines, logged, output.unfinished], [
-    ["a", "b"],
-    ["x", "y"],
-    "",
-  ]);
+  assertEquals(
+    [lines, logged, output.unfinished],
+    [["a", "b"], ["x", "y"], ""],
+  );
 });
 
 Deno.test("output: memory holds the last 100 lines of the log, each cut at 10,000 characters", () => {

@@ -59,10 +59,10 @@ posixTest(
     ) {
       assertEquals(problemWith(text), undefined, text);
     }
-    assertEquals([
-      problemWith("\x01", "node.py"),
-      problemWith("", "node.py.sh"),
-    ], [undefined, undefined]);
+    assertEquals(
+      [problemWith("\x01", "node.py"), problemWith("", "node.py.sh")],
+      [undefined, undefined],
+    );
     match(problemWith("import sys\r\n")!, /^FILE has no interpreter/);
     match(problemWith("", "node.mjs")!, /^FILE has no interpreter/);
     assertEquals(
@@ -112,11 +112,14 @@ posixTest(
     using _ = withVariables({
       PATH: ["missing", "a", "b", "c"].map(inFolder).join(":"),
     });
-    assertEquals([
-      findProgram("node"),
-      findProgram("other"),
-      findProgram("x".repeat(5000)),
-    ], [inFolder("b/node"), undefined, undefined]);
+    assertEquals(
+      [
+        findProgram("node"),
+        findProgram("other"),
+        findProgram("x".repeat(5000)),
+      ],
+      [inFolder("b/node"), undefined, undefined],
+    );
     using _windows = replaced(system, { extensions: [".exe", ".cmd"] });
     assertEquals(
       [findProgram("node"), findProgram("node.exe")],

@@ -35,9 +35,10 @@ Deno.test("real time: one timer serves all calls, in order, and a stop cancels t
   assertEquals([...timers.keys()], [3]);
   clock.skip(3);
   timers.get(3)!();
-  assertEquals([time.nowUs(), calls, [...timers.keys()]], [3000, [2500, 3000], [
-    1,
-  ]]);
+  assertEquals(
+    [time.nowUs(), calls, [...timers.keys()]],
+    [3000, [2500, 3000], [1]],
+  );
   time.schedule(0, () => {});
   assertEquals([...timers.keys()], [0]);
   const fire = timers.get(0)!;

@@ -33,10 +33,13 @@ test("a recorder stores each stack once, and none for a line break that ends a w
   const folder = folderWith({ node: "" });
   const recorder = open(() => reader, folder)!;
   for (
-    const [line, text] of [[1, "a"], [2, "\n"], [3, "\n"], [1, "b\n"], [
-      1,
-      "undone",
-    ]] as const
+    const [line, text] of [
+      [1, "a"],
+      [2, "\n"],
+      [3, "\n"],
+      [1, "b\n"],
+      [1, "undone"],
+    ] as const
   ) {
     recorder.add({ args: [line] }, text);
   }
@@ -49,10 +52,14 @@ test("a recorder stores each stack once, and none for a line break that ends a w
   assertEquals(JSON.parse(Deno.readTextFileSync(join(folder, "report"))), {
     runtime: "Go",
     builtMs: 1e6,
-    stacks: [[{ file: "main.go", line: 1 }], [], [{
-      file: "main.go",
-      line: 3,
-    }]],
+    stacks: [
+      [{ file: "main.go", line: 1 }],
+      [],
+      [{
+        file: "main.go",
+        line: 3,
+      }],
+    ],
     writes: [[0, "a"], [1, "\n"], [2, "\n"], [0, "b\n"]],
     files: ["main.go"],
     counts: [{
@@ -69,9 +76,9 @@ test("a program with unknown or damaged tables has no recorder", () => {
     throw error;
   };
   assertEquals(Recorder.of(undefined, "", {} as Memory), undefined);
-  assertEquals([open(() => undefined), open(failWith(new RangeError()))], [
-    undefined,
-    undefined,
-  ]);
+  assertEquals(
+    [open(() => undefined), open(failWith(new RangeError()))],
+    [undefined, undefined],
+  );
   assertThrows(() => open(failWith(new TypeError())), TypeError);
 });

@@ -52,10 +52,9 @@ test("a signal goes to the chosen thread, and counts only if it arrives", async 
     });
     return signalRuntimes(tree, "stacks", new Map([[5_000_001, thread]]));
   };
-  assertEquals([
-    ask(true, 5_000_002),
-    ask(true, 5_000_003),
-    ask(false, 5_000_002),
-  ], [true, false, false]);
+  assertEquals(
+    [ask(true, 5_000_002), ask(true, 5_000_003), ask(false, 5_000_002)],
+    [true, false, false],
+  );
   assertEquals(await findBusyPrinters(tree), new Map());
 });

@@ -28,20 +28,23 @@ function start(
   const time = new VirtualTime();
   const idle = { write() {}, endInput() {}, run: () => Infinity, kill() {} };
   const usage = () => ({ bytes: 0, threads: 1, files: 0 });
-  const process = new VirtualProcess({ file: "", onLine() {}, ...options }, {
-    time,
-    guests: {
-      create: (_, host) => ({ ...idle, usage, ...guestOf(host) }),
-      close() {},
+  const process = new VirtualProcess(
+    { file: "", onLine() {}, ...options },
+    {
+      time,
+      guests: {
+        create: (_, host) => ({ ...idle, usage, ...guestOf(host) }),
+        close() {},
+      },
+      seed: 1,
+      startMs: 0,
+      index: 0,
+      processId: 1,
+      variant: { generation: 0, number: 0, interleaves: false },
+      busyMs: 5,
+      experiment,
     },
-    seed: 1,
-    startMs: 0,
-    index: 0,
-    processId: 1,
-    variant: { generation: 0, number: 0, interleaves: false },
-    busyMs: 5,
-    experiment,
-  });
+  );
   return { time, process };
 }
 
@@ -132,9 +135,10 @@ Deno.test("a loop with system calls ends with its stacks, and with the input tha
     "stacks true",
     "computes for 10 s without sending a message. Its last input before that was poison. Look for a loop that never ends. If the node is only slow, test it in real time, with gyre test",
   ]);
-  const [, text] = await computing({ slices: 5 }, {
-    checkForStall: () => true,
-  });
+  const [, text] = await computing(
+    { slices: 5 },
+    { checkForStall: () => true },
+  );
   assert(/^computes for 1 s .* --stall-seconds$/.test(text!), text);
 });
 
@@ -237,12 +241,15 @@ Deno.test("a node needs a refused address only until it sends a message", async 
     host.refused(refusal);
     return { write: host.output };
   });
-  assertEquals([
-    process.needed,
-    process.executables(),
-    process.coverage(),
-    process.usage().threads,
-  ], [refusal, [], undefined, 1]);
+  assertEquals(
+    [
+      process.needed,
+      process.executables(),
+      process.coverage(),
+      process.usage().threads,
+    ],
+    [refusal, [], undefined, 1],
+  );
   process.send("a");
   await time.sleep(100);
   assertEquals(process.needed, undefined);
@@ -324,14 +331,16 @@ Deno.test("the seed decides when a node starts and how long it is busy, and inpu
     return runs;
   };
   const timerUs = startUs + 10_000;
-  assertEquals(await timesOf(50), [[startUs, false], [timerUs, false], [
-    50_000 + inputUs,
-    true,
-  ]]);
-  assertEquals(await timesOf((timerUs - 1) / 1000), [[startUs, false], [
-    timerUs,
-    false,
-  ], [timerUs - 1 + inputUs, true]]);
+  assertEquals(await timesOf(50), [
+    [startUs, false],
+    [timerUs, false],
+    [50_000 + inputUs, true],
+  ]);
+  assertEquals(await timesOf((timerUs - 1) / 1000), [
+    [startUs, false],
+    [timerUs, false],
+    [timerUs - 1 + inputUs, true],
+  ]);
 });
 
 Deno.test("a node gets all its calls again after a wait, and runs at most once in a µs", async () => {

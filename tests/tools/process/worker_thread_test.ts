@@ -21,11 +21,14 @@ Deno.test("a thread's messages and errors reach its parent, which goes on", () =
   worker.onmessage!(new MessageEvent("message", { data: 1 }));
   const error = new ErrorEvent("error", { message: "boom", cancelable: true });
   worker.onerror!(error);
-  assertEquals([events, error.defaultPrevented], [[
-    ["url", { type: "module" }],
-    1,
-    "error boom",
-  ], true]);
+  assertEquals(
+    [events, error.defaultPrevented],
+    [[
+      ["url", { type: "module" }],
+      1,
+      "error boom",
+    ], true],
+  );
 });
 
 Deno.test("a worker exchanges messages with its parent", () => {

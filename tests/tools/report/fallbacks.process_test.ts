@@ -91,14 +91,17 @@ test("player: a cut recording says which time it has, and can't end its script e
   );
   const [, data = ""] = /id="recording">([^<]*)/.exec(html) ?? [];
   const json = String(gunzipSync(Buffer.from(data, "base64")));
-  assertEquals([json.includes("<"), JSON.parse(json)], [false, {
-    nodes: ["n0"],
-    messages,
-    faults: [],
-    startMs: 1500,
-    involved: [],
-    logs: [],
-  }]);
+  assertEquals(
+    [json.includes("<"), JSON.parse(json)],
+    [false, {
+      nodes: ["n0"],
+      messages,
+      faults: [],
+      startMs: 1500,
+      involved: [],
+      logs: [],
+    }],
+  );
 });
 
 Deno.test("details: each count of the nodes' files has its line", () => {

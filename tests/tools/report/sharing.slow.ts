@@ -25,8 +25,7 @@ import { root } from "../../support/root.ts";
 const CONTROL = /(?![\t\n])\p{Cc}/u;
 
 /** Returns a node that logs the value of an expression, and refuses requests with it. */
-const refusing = (expression: string) =>
-  `#!/usr/bin/env -S deno run -A
+const refusing = (expression: string) => `#!/usr/bin/env -S deno run -A
 import { createInterface } from "node:readline";
 const text = ${expression};
 for await (const line of createInterface(process.stdin)) {

@@ -31,11 +31,10 @@ test("a node loads the watch, and its record counts only as far as it is complet
     { KEPT: "1" },
   );
   assert(existsSync(join(PYTHONPATH, "_gyre_callbacks")) && existsSync(path));
-  assertEquals([KEPT, probe!.takes("a line of the log"), read()], [
-    "1",
-    false,
-    [],
-  ]);
+  assertEquals(
+    [KEPT, probe!.takes("a line of the log"), read()],
+    ["1", false, []],
+  );
 
   const event = {
     kind: "rpc" as const,

@@ -31,19 +31,18 @@ const failedChecks = (findings: Finding[]) =>
 Deno.test("one failed check makes a test invalid, and otherwise one without a verdict makes it unknown", () => {
   const combine = (...outcomes: Finding["outcome"][]) =>
     combineOutcomes(outcomes.map((outcome) => ({ ...FAILED, outcome })));
-  assertEquals([
-    combine("pass"),
-    combine("pass", "unknown"),
-    combine("unknown", "fail"),
-  ], ["valid", "unknown", "invalid"]);
+  assertEquals(
+    [combine("pass"), combine("pass", "unknown"), combine("unknown", "fail")],
+    ["valid", "unknown", "invalid"],
+  );
 });
 
 Deno.test("an empty history gets no checks", () => {
   const workload = workloadWith({ check: () => [FAILED] });
-  assertEquals([checkHistory(workload, []), provenFailures(workload, [], 1)], [
-    [],
-    [],
-  ]);
+  assertEquals(
+    [checkHistory(workload, []), provenFailures(workload, [], 1)],
+    [[], []],
+  );
 });
 
 Deno.test("availability counts the requests that failed, and names the first", () => {
@@ -95,10 +94,10 @@ Deno.test("the start of a history proves no provisional failure, and no lack of 
   });
   assertEquals(provenFailures(provisional, history, 0.9), []);
   const proven = provenFailures(provisional, history, 1);
-  assertEquals(proven.map(({ check, type }) => [check, type]), [[
-    "availability",
-    undefined,
-  ], ["succeeded", "read"]]);
+  assertEquals(proven.map(({ check, type }) => [check, type]), [
+    ["availability", undefined],
+    ["succeeded", "read"],
+  ]);
   const open = historyOf({ status: "info", completedAt: Infinity });
   assertEquals(provenFailures(workloadWith(), open, 1), []);
 });

@@ -103,11 +103,10 @@ Deno.test("a read is a chance for replication only after the nodes have had time
     const history = historyOf(WRITE, transaction(node, ms, ["r", 1, null]));
     return new Exercised().add(resultOf({ history, ...changes })).chances;
   };
-  assertEquals([chances(1100), chances(1101), chances(1101, {}, "n0")], [
-    0,
-    1,
-    0,
-  ]);
+  assertEquals(
+    [chances(1100), chances(1101), chances(1101, {}, "n0")],
+    [0, 1, 0],
+  );
   const talks = {
     messagesBetweenNodes: 1,
     causedFaults: [faultOf("kill", 3000, 4000)],

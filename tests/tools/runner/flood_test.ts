@@ -14,20 +14,21 @@ import { testProgram } from "../../support/runner/test_program.ts";
 const VIRTUAL = "3b --virtual-time --time-limit 2 --recovery-time 1";
 
 /** Forwards each value to the nodes that `choose` picks, even a value that it already has. */
-const forwarding = (
-  choose: (peers: string[], src: string, id: string) => string[],
-): FakeProgram =>
-(node) => {
-  const values = new Set<number>();
-  return ({ type, message }, src) => {
-    if (type === "read") return { messages: [...values] };
-    values.add(message);
-    for (const peer of choose(node.peers, src, node.id)) {
-      node.send(peer, { type: "gossip", message, from: node.id });
-    }
-    return type === "gossip" ? new Promise(() => {}) : {};
+const forwarding =
+  (
+    choose: (peers: string[], src: string, id: string) => string[],
+  ): FakeProgram =>
+  (node) => {
+    const values = new Set<number>();
+    return ({ type, message }, src) => {
+      if (type === "read") return { messages: [...values] };
+      values.add(message);
+      for (const peer of choose(node.peers, src, node.id)) {
+        node.send(peer, { type: "gossip", message, from: node.id });
+      }
+      return type === "gossip" ? new Promise(() => {}) : {};
+    };
   };
-};
 
 function circleIn(text: string): string[] {
   const [, circle] =

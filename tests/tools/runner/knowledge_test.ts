@@ -90,10 +90,10 @@ Deno.test("knowledge: a difference must show five times, or twice if a request g
     [await differsFor(4, refusal()), await differsFor(5, refusal())],
     ["refused", "known"],
   );
-  assertEquals([await differsFor(1, {}), await differsFor(2, {})], [
-    "silent",
-    "known",
-  ]);
+  assertEquals(
+    [await differsFor(1, {}), await differsFor(2, {})],
+    ["silent", "known"],
+  );
   assertEquals(await differsFor(2, { hasExited: true }), "refused");
 });
 

@@ -48,10 +48,13 @@ const CASES: Readonly<Record<string, readonly [log: string, error: string]>> = {
   ],
   "Rust, with a long stack": [
     `thread 'main' (412) panicked at a.rs:9:5:\nError: expired\nstack backtrace:\n${
-      many(3000, (i) =>
-        `${
-          String(i).padStart(4)
-        }: 0x0 - <unknown>\n             at /rustc/a.rs:1:2`)
+      many(
+        3000,
+        (i) =>
+          `${
+            String(i).padStart(4)
+          }: 0x0 - <unknown>\n             at /rustc/a.rs:1:2`,
+      )
     }\nnote: Some details are omitted`,
     "thread 'main' panicked at a.rs:9:5: Error: expired",
   ],
@@ -61,10 +64,13 @@ const CASES: Readonly<Record<string, readonly [log: string, error: string]>> = {
   ],
   "Go, with many goroutines": [
     `fatal error: concurrent map writes\n\n${
-      many(900, (i) =>
-        `goroutine ${i} [running]:\nmain.logError({0x1, 0x2})\n\t/app/main.go:${
-          7 + i
-        } +0x1d\ncreated by main.main in goroutine 1\n\t/app/main.go:3 +0x2`)
+      many(
+        900,
+        (i) =>
+          `goroutine ${i} [running]:\nmain.logError({0x1, 0x2})\n\t/app/main.go:${
+            7 + i
+          } +0x1d\ncreated by main.main in goroutine 1\n\t/app/main.go:3 +0x2`,
+      )
     }`,
     "fatal error: concurrent map writes (/app/main.go:7)",
   ],

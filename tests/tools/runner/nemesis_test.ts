@@ -103,13 +103,10 @@ Deno.test("Maelstrom's four partitions are drawn, unless they cut nothing", () =
       { pick: (all: unknown) => all } as Random,
     ) as unknown as Record<string, string[]>[];
   const ofSeven = choices([...FIVE, "f", "g"]);
-  assertEquals([ofSeven.length, ofSeven[3]?.["b"], ofSeven[3]?.["c"]], [4, [
-    "c",
-    "d",
-    "e",
-    "f",
-    "g",
-  ], ["a", "b"]]);
+  assertEquals(
+    [ofSeven.length, ofSeven[3]?.["b"], ofSeven[3]?.["c"]],
+    [4, ["c", "d", "e", "f", "g"], ["a", "b"]],
+  );
   assert(
     choices(["a", "b"]).every((drops) =>
       Object.values(drops).flat().length > 0

@@ -130,10 +130,10 @@ Deno.test("network: an empty line after a shared one gets no advice of its own",
 Deno.test("network: services tell 1.0 from 1, and keep large integers", () => {
   const { network, got } = setUp();
   for (
-    const [value, old] of [["1.0", "1"], [
-      "9007199254740993",
-      "9007199254740992",
-    ]]
+    const [value, old] of [
+      ["1.0", "1"],
+      ["9007199254740993", "9007199254740992"],
+    ]
   ) {
     network.fromNode(
       "n1",
@@ -159,10 +159,12 @@ Deno.test("network: a client's request waits behind the next message of a node, 
       () => network.send({ src, dest: "n1", body: { type: "x" } }),
     );
   for (
-    const [ms, src] of [[0, "n0"], [10, "n0"], [20, client], [
-      200,
-      client,
-    ]] as const
+    const [ms, src] of [
+      [0, "n0"],
+      [10, "n0"],
+      [20, client],
+      [200, client],
+    ] as const
   ) send(ms, src);
   await time.runUntil(() => false);
   assertEquals(got.map(([ms, line]) => `${ms} ${JSON.parse(line).src}`), [

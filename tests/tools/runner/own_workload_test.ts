@@ -166,10 +166,11 @@ Deno.test("own workload: an error ends the test with that error, wherever the ca
     [serves, { check: fail }],
     // These calls begin in a timeout, a kill, a reply to a probe, and a probe's retry.
     [ignoresWork, { followUp: fail }],
-    [ignoresWork, { followUp: fail }, {
-      nemesis: ["kill"],
-      nemesisIntervalMs: 100,
-    }],
+    [
+      ignoresWork,
+      { followUp: fail },
+      { nemesis: ["kill"], nemesisIntervalMs: 100 },
+    ],
     [answering("probe", error(11)), { probe: failsFrom(2, [{ f: "probe" }]) }],
     [answering("probe", error(11)), {
       request: ({ f, key }) => key === 1 ? fail() : { type: f },

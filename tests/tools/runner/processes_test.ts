@@ -149,12 +149,10 @@ Deno.test("an exit with code 0 after the first message is a crash, with its time
     isEarlyEnd: false,
     lastInputs: [],
   });
-  assertEquals(processes.pipeEvents(9), [{
-    t: 3,
-    e: "exit",
-    node: "n0",
-    text: "bye",
-  }, { t: 9, e: "unfinished", node: "n0", text: "{" }]);
+  assertEquals(processes.pipeEvents(9), [
+    { t: 3, e: "exit", node: "n0", text: "bye" },
+    { t: 9, e: "unfinished", node: "n0", text: "{" },
+  ]);
 });
 
 Deno.test("the end of a killed node is no crash, and nothing counts once stacks are dumped", async () => {
@@ -200,9 +198,12 @@ Deno.test("a node keeps its input once it has printed anything", async () => {
   const { program, processes, calls, time } = await start();
   program.onLongLine("a");
   await processes.watchSilence("n0", () => false);
-  assertEquals([calls, time.nowUs()], [[
-    "n0 printed a line of more than 33554432 characters: end each message with a line break. Its later output is ignored",
-  ], 0]);
+  assertEquals(
+    [calls, time.nowUs()],
+    [[
+      "n0 printed a line of more than 33554432 characters: end each message with a line break. Its later output is ignored",
+    ], 0],
+  );
 });
 
 Deno.test("a refusal of virtual time names the address or the system call", async () => {

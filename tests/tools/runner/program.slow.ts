@@ -90,10 +90,10 @@ for (const signal of ["SIGINT", "SIGKILL"] as const) {
       const { code } = await child.status;
       const stdout = await new Response(child.stdout).text();
       if (signal === "SIGINT") {
-        assertEquals([code, stdout.split("\n")[0]], [
-          2,
-          "No verdict: interrupted.",
-        ]);
+        assertEquals(
+          [code, stdout.split("\n")[0]],
+          [2, "No verdict: interrupted."],
+        );
       }
       while (pids.some(isRunning)) {
         await new Promise((done) => setTimeout(done, 10));

@@ -40,8 +40,8 @@ Deno.test("a starting node gets only its clients' lines, and the others in order
   gate.open();
   gate.open();
   gate.write("third", "n1");
-  assertEquals([sent, gate.firstWaiting], [
-    ["init", "first", "second", "third"],
-    undefined,
-  ]);
+  assertEquals(
+    [sent, gate.firstWaiting],
+    [["init", "first", "second", "third"], undefined],
+  );
 });

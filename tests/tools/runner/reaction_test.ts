@@ -60,12 +60,10 @@ Deno.test("a reaction keeps 200 lines of the log, and a rejected line", async ()
     node.options.onLine("text");
     return {};
   });
-  assertEquals([lines.length, lines.at(-1), reply, ms], [
-    201,
-    "text",
-    undefined,
-    561,
-  ]);
+  assertEquals(
+    [lines.length, lines.at(-1), reply, ms],
+    [201, "text", undefined, 561],
+  );
 });
 
 Deno.test("a question that lingers watches the log until its timeout", async () => {

@@ -31,16 +31,20 @@ Deno.test("lag counts the time by which timers are more than 2 ms late", () => {
 Deno.test("messages lose their bodies after 10 million characters, and are only counted from 100 million on", () => {
   const log = new MessageLog();
   const add = (length: number) => {
-    const message = messageOf("n0", "n1", {}, {
-      line: { length } as string,
-      body: { type: "a" },
-    });
+    const message = messageOf(
+      "n0",
+      "n1",
+      {},
+      { line: { length } as string, body: { type: "a" } },
+    );
     return [log.add(message), message.body !== undefined];
   };
-  assertEquals([1e7, 1, 9e7 - 2, 1].map(add), [[true, true], [true, false], [
-    true,
-    false,
-  ], [false, false]]);
+  assertEquals([1e7, 1, 9e7 - 2, 1].map(add), [
+    [true, true],
+    [true, false],
+    [true, false],
+    [false, false],
+  ]);
   assertEquals([log.count, log.kept.length], [4, 3]);
   log.endSetUp();
   assertEquals(add(1), [true, true]);
@@ -50,11 +54,12 @@ Deno.test("messages lose their bodies after 10 million characters, and are only 
 
 Deno.test("a trace has each message's fate, and the faults that began before its end", () => {
   const messages = [
-    messageOf("n0", "n1", { type: "a" }, {
-      sentUs: 1000,
-      arrivedUs: 3000,
-      againUs: 5000,
-    }),
+    messageOf(
+      "n0",
+      "n1",
+      { type: "a" },
+      { sentUs: 1000, arrivedUs: 3000, againUs: 5000 },
+    ),
     messageOf("n0", "n1", { type: "b" }, { sentUs: 2000, lost: "down" }),
   ];
   const faults = [
@@ -80,26 +85,27 @@ Deno.test("a fault becomes one plain fault for each node, with its real times", 
       faultOf("partition", 3, 4, { drops: { n0: ["n1"] } }),
       faultOf("loss", 5, 6, { scripted }),
     ]),
-    [{ kind: "pause", node: "n0", at: 1, until: 2 }, {
-      kind: "pause",
-      node: "n1",
-      at: 1,
-      until: 2,
-    }, {
-      kind: "partition",
-      shape: "links",
-      drops: { n0: ["n1"] },
-      at: 3,
-      until: 4,
-    }, { kind: "loss", probability: 0.5, at: 5, until: 6 }],
+    [
+      { kind: "pause", node: "n0", at: 1, until: 2 },
+      { kind: "pause", node: "n1", at: 1, until: 2 },
+      {
+        kind: "partition",
+        shape: "links",
+        drops: { n0: ["n1"] },
+        at: 3,
+        until: 4,
+      },
+      { kind: "loss", probability: 0.5, at: 5, until: 6 },
+    ],
   );
 });
 
 Deno.test("the lines of a trace have a string for each type, and no end for an open fault", () => {
   assertEquals(
-    toTraceLines([messageOf("n0", "n1", { type: 1 })], [
-      faultOf("partition", 0, Infinity),
-    ]),
+    toTraceLines(
+      [messageOf("n0", "n1", { type: 1 })],
+      [faultOf("partition", 0, Infinity)],
+    ),
     [
       '{"t":0,"e":"send","m":0,"src":"n0","dest":"n1","body":{"type":"(no type)"}}',
       '{"t":0,"e":"fault","fault":0,"kind":"partition","shape":"links","drops":{}}',

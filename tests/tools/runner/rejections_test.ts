@@ -38,10 +38,13 @@ Deno.test("a rejection says what Maelstrom would do, unless only Gyre has the wo
     "n0 printed a message to 'x', which does not exist",
   );
   const { text, line } = rejectionOf("[".repeat(1001))!;
-  assertEquals([text, line.length], [
-    "n0 printed JSON that is nested more than 1000 levels deep. That is Gyre's limit, and it ignores the node's later output",
-    1000,
-  ]);
+  assertEquals(
+    [text, line.length],
+    [
+      "n0 printed JSON that is nested more than 1000 levels deep. That is Gyre's limit, and it ignores the node's later output",
+      1000,
+    ],
+  );
 });
 
 Deno.test("a message to a client that is gone names it, and a second init_ok has its own words", () => {

@@ -235,11 +235,10 @@ Deno.test("retries: more than 100 requests restart the count, unless the loop is
     for (let i = 0; i < requests; i++) loops.countRequest("n0");
     return reply("error");
   };
-  assertEquals([
-    waitAfter(100, false),
-    waitAfter(101, false),
-    waitAfter(101, true),
-  ], [20_000, 0, 20_000]);
+  assertEquals(
+    [waitAfter(100, false), waitAfter(101, false), waitAfter(101, true)],
+    [20_000, 0, 20_000],
+  );
 });
 
 Deno.test("retries: a loop is forgotten after more than a second without a try, and so is a success", () => {

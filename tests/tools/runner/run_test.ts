@@ -150,11 +150,14 @@ Deno.test("progress has the active faults, and the time until the final requests
   await time.sleep(270);
   const { faults, recoveryLeftMs } = test.progress;
   await running;
-  assertEquals([
-    duringLoad.faults,
-    duringLoad.recoveryLeftMs,
-    Math.round(duringLoad.nowMs),
-  ], [["partition"], undefined, 50]);
+  assertEquals(
+    [
+      duringLoad.faults,
+      duringLoad.recoveryLeftMs,
+      Math.round(duringLoad.nowMs),
+    ],
+    [["partition"], undefined, 50],
+  );
   assertEquals([faults, Math.round(recoveryLeftMs!)], [[], 80]);
 });
 
@@ -184,12 +187,15 @@ Deno.test("all times count from the first request, which follows the wait", asyn
     crashes,
     { waitMs: 1000 },
   ).test.run();
-  assertEquals([
-    history[0]?.invokedAt,
-    messages[0]?.sentUs,
-    messages[0]?.arrivedUs,
-    Math.round(crash!.atMs),
-  ], [0, 0, 0, 1]);
+  assertEquals(
+    [
+      history[0]?.invokedAt,
+      messages[0]?.sentUs,
+      messages[0]?.arrivedUs,
+      Math.round(crash!.atMs),
+    ],
+    [0, 0, 0, 1],
+  );
   assertEquals([setUp?.at(-1)?.sentUs, startUs! > 1e6], [-1e6, true]);
 });
 

@@ -149,9 +149,10 @@ Deno.test("nemesis: the first partition begins at once, cuts something, and outl
       seed,
     );
     await nemesis.stop();
-    assertEquals([calls, nemesis.faults.map(({ kind }) => kind)], [["cut"], [
-      "partition",
-    ]]);
+    assertEquals(
+      [calls, nemesis.faults.map(({ kind }) => kind)],
+      [["cut"], ["partition"]],
+    );
     nemesis.heal();
     assertEquals(calls, ["cut", "heal"]);
   }

@@ -115,11 +115,14 @@ Deno.test("script: clock faults end, and outlast a restart", async () => {
 
 Deno.test("cut: the nodes that are left get the first ids, with their clients and faults", () => {
   const drops = { n0: ["n2"], n1: ["n2"], n2: ["n0", "n1"] };
-  const run = runOf([[1, 0], [2, 1], [3, 5]], [
-    { kind: "partition", ...DURING, shape: "links", drops },
-    { kind: "pause", ...DURING, node: "n0" },
-    { kind: "crash", ...DURING, node: "n2" },
-  ]);
+  const run = runOf(
+    [[1, 0], [2, 1], [3, 5]],
+    [
+      { kind: "partition", ...DURING, shape: "links", drops },
+      { kind: "pause", ...DURING, node: "n0" },
+      { kind: "crash", ...DURING, node: "n2" },
+    ],
+  );
   const { nodeIds, concurrency, script } = cutRun(run, { nodes: [1, 2] });
   assertEquals([nodeIds, concurrency], [["n0", "n1"], 4]);
   assertEquals(script.requests.map(({ client }) => client), [0, 3]);
@@ -135,9 +138,10 @@ Deno.test("cut: the nodes that are left get the first ids, with their clients an
 });
 
 Deno.test("cut: waits get shorter, and events keep their order", () => {
-  const run = runOf([[100, 0], [103, 0], [900, 0]], [
-    { kind: "pause", at: 50, until: 800, node: "n0" },
-  ]);
+  const run = runOf(
+    [[100, 0], [103, 0], [900, 0]],
+    [{ kind: "pause", at: 50, until: 800, node: "n0" }],
+  );
   const { script, timeLimitMs } = cutRun(run, {
     maxGapMs: 10,
     maxFaultMs: 100,

@@ -62,9 +62,10 @@ function contextOf(own: Judge, within: Judge): ComparisonContext {
 }
 
 test("a crash gets the blame only if the run needs it, and seeds without it pass", async () => {
-  const causedFaults = [{ kind: "crash" }, {
-    kind: "partition",
-  }] as CausedFault[];
+  const causedFaults = [
+    { kind: "crash" },
+    { kind: "partition" },
+  ] as CausedFault[];
   const compare = (own: Judge, within: Judge) =>
     beyondPartitions(played(TRIAL, { causedFaults }), contextOf(own, within));
   const needs = (fault: number): Judge => ({ cut }) =>

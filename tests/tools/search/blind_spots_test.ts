@@ -49,9 +49,10 @@ Deno.test("a pass names each kind of pause that any run has left out", () => {
 Deno.test("each machine has its own blind spots, and leaks come last", () => {
   assertEquals(describeBlindSpots(TRACED), ["leaks"]);
   assertEquals(
-    describeBlindSpots({ ...TRACED, machine: "real" }, {
-      virtualTimeFix: "use Linux",
-    })[0],
+    describeBlindSpots(
+      { ...TRACED, machine: "real" },
+      { virtualTimeFix: "use Linux" },
+    )[0],
     "rare timings and thread switches (search in virtual time: use Linux)",
   );
   assertEquals(
@@ -76,9 +77,10 @@ Deno.test("data races are a blind spot without a detector, and advice replaces t
     "data races (build with go build -race)",
   );
   assertEquals(
-    describeBlindSpots({ ...GO, hasThreads: true, locks: "none-found" }, {
-      raceDetectorFix: "install gcc",
-    }),
+    describeBlindSpots(
+      { ...GO, hasThreads: true, locks: "none-found" },
+      { raceDetectorFix: "install gcc" },
+    ),
     [
       "data races (install gcc)",
       "thread switches at locks (Gyre has found no lock in your code)",

@@ -39,11 +39,10 @@ function kindOf(result: Partial<TestResult>, demands?: Partial<Demands>) {
 }
 
 Deno.test("a short run needs no verdict of each check, and a success only of the demanded type", () => {
-  const findings = [{ ...WRONG, outcome: "unknown" }, {
-    ...WRONG,
-    kind: "none-succeeded",
-    type: "add",
-  }] as const;
+  const findings = [
+    { ...WRONG, outcome: "unknown" },
+    { ...WRONG, kind: "none-succeeded", type: "add" },
+  ] as const;
   const { outcome, isShort, hints } = judge({
     outcome: "invalid",
     findings,
@@ -95,10 +94,10 @@ Deno.test("a node fails if it sends as many surplus replies as it omits, in a ru
 });
 
 Deno.test("a node that has answered late is not called stuck", () => {
-  const history = historyOf({ ...SILENT, isAnsweredLate: true }, {
-    ...SILENT,
-    final: true,
-  });
+  const history = historyOf(
+    { ...SILENT, isAnsweredLate: true },
+    { ...SILENT, final: true },
+  );
   assertEquals(
     judge({ history }).findings[0]?.text,
     'n0 did not answer operation 0, "read", or its final "read" in time',

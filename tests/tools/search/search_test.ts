@@ -291,11 +291,14 @@ Deno.test("a run without a verdict is shown, unless Gyre has refused it", async 
     engineOf(() => ({ ...UNKNOWN, causedFaults: [LOSS] })),
     plan,
   );
-  assertEquals([shown.grade, shown.lines], ["failed", [
-    "No verdict for seed 1",
-    "The run",
-    "Seeds choose among all kinds of faults. Maelstrom's challenges have only partitions: faults=partition",
-  ]]);
+  assertEquals(
+    [shown.grade, shown.lines],
+    ["failed", [
+      "No verdict for seed 1",
+      "The run",
+      "Seeds choose among all kinds of faults. Maelstrom's challenges have only partitions: faults=partition",
+    ]],
+  );
   const refused = engineOf(() => ({ ...UNKNOWN, failure: "n0 forks" }));
   assertEquals((await search(refused, plan)).lines, [
     "No verdict for seed 1: n0 forks.",
@@ -477,9 +480,11 @@ Deno.test("after a pass, crowded seeds run with a race detector", async () => {
     });
     const play = detector.play;
     detector.play = (trial) => Promise.resolve(trial).then(play);
-    const { lines } = await search(plain, {}, {
-      forRaces: () => Promise.resolve(detector),
-    });
+    const { lines } = await search(
+      plain,
+      {},
+      { forRaces: () => Promise.resolve(detector) },
+    );
     assertEquals(
       detector.trials.slice(0, 2).map((
         { seed, demands },
@@ -517,12 +522,18 @@ function within(results: Partial<TestResult>[], withoutFaults = PASSES) {
   };
 }
 
-const CROWDED = playedOf({
-  ...FAILS,
-  history: historyOf(...times(3, {}), { node: "n1" }, { final: true }, {
-    invokedAt: 1,
-  }),
-}, { options: optionsOf("1", { concurrency: 4 }) });
+const CROWDED = playedOf(
+  {
+    ...FAILS,
+    history: historyOf(
+      ...times(3, {}),
+      { node: "n1" },
+      { final: true },
+      { invokedAt: 1 },
+    ),
+  },
+  { options: optionsOf("1", { concurrency: 4 }) },
+);
 
 Deno.test("a failure beyond the challenge says so if 60 seeds within it break no check", async () => {
   using _clock = stopClock();
@@ -571,10 +582,13 @@ Deno.test("a failure beyond the challenge says so if 60 seeds within it break no
 
 Deno.test("other faults get the blame only if both the seeds and the run itself pass with only partitions", async () => {
   using _clock = stopClock();
-  const run = playedOf({
-    ...FAILS,
-    causedFaults: [LOSS, faultOf("partition", 0, 1), faultOf("kill", 0, 1)],
-  }, { cut: { faults: [3, 5, 7] } });
+  const run = playedOf(
+    {
+      ...FAILS,
+      causedFaults: [LOSS, faultOf("partition", 0, 1), faultOf("kill", 0, 1)],
+    },
+    { cut: { faults: [3, 5, 7] } },
+  );
   const context = within([]);
   assertEquals(await beyondPartitions(run, context), {
     condition:
@@ -687,17 +701,21 @@ Deno.test("an interruption of the runs with a race detector leaves no verdict", 
     forRaces: () => Promise.resolve(detector),
   };
   const { grade, lines } = await search(engineOf(() => PASSES), {}, context);
-  assertEquals([grade, lines], ["interrupted", [
-    "Interrupted after 2 passed seeds.",
-  ]]);
+  assertEquals(
+    [grade, lines],
+    ["interrupted", [
+      "Interrupted after 2 passed seeds.",
+    ]],
+  );
 });
 
 Deno.test("a failure that a new start doesn't repeat says so, even if it is slow or has a known fix", async () => {
   const text = "RuntimeError: dictionary changed size during iteration";
-  const cases = [[FAILS, false], [FAILS, true], [
-    withError({ text }),
-    false,
-  ]] as const;
+  const cases = [
+    [FAILS, false],
+    [FAILS, true],
+    [withError({ text }), false],
+  ] as const;
   for (const [result, isSlow] of cases) {
     const engine = engineOf(() => PASSES, {
       play: (trial) =>

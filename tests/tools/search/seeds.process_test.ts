@@ -21,10 +21,13 @@ test("a data race that is found later takes back a pass only if its seed was pla
   const seeds = new Seeds(plan, engine);
   await seeds.run(1, () => {});
   seeds.revoke([4, 5, 7, 8]);
-  assertEquals([seeds.passed, seeds.onlyRaced, seeds.failed], [1, 2, [
-    4,
-    5,
-    7,
-    8,
-  ]]);
+  assertEquals(
+    [seeds.passed, seeds.onlyRaced, seeds.failed],
+    [1, 2, [
+      4,
+      5,
+      7,
+      8,
+    ]],
+  );
 });

@@ -86,10 +86,13 @@ Deno.test("seeds follow their step, and the first one runs even without time", a
   const engine = engineOf(() => PASSES);
   await run(engine, { firstSeed: 2, step: 3, seeds: 2 });
   const { requests } = await run(engine, { firstSeed: 9, maxMs: 0 });
-  assertEquals([engine.trials.map(({ seed }) => seed), requests], [[2, 5, 9], {
-    sent: 1,
-    ok: 1,
-  }]);
+  assertEquals(
+    [engine.trials.map(({ seed }) => seed), requests],
+    [[2, 5, 9], {
+      sent: 1,
+      ok: 1,
+    }],
+  );
 });
 
 const REFUSED_FIRST = { history: historyOf(REFUSED, {}) };
@@ -138,11 +141,14 @@ Deno.test("a warm-up that fails becomes a hint", async () => {
       failure: "a crash",
     });
   const { hints } = await run(engineOf(() => REFUSED_FIRST, { warmUp }));
-  assertEquals([...hints.values()], [{
-    seed: 1,
-    text:
-      "requests were refused, and a further run without faults then failed: a crash",
-  }]);
+  assertEquals(
+    [...hints.values()],
+    [{
+      seed: 1,
+      text:
+        "requests were refused, and a further run without faults then failed: a crash",
+    }],
+  );
 });
 
 Deno.test("the broken rules of Raft share one hint, from the lowest seed", async () => {
@@ -173,10 +179,10 @@ Deno.test("a worker's error names its seed if the node caused it, and there are 
     [await messageOf("stalled", 2), await messageOf("forbidden", 2)],
     ["seed 1: a", "seed 1: a"],
   );
-  assertEquals([await messageOf("stalled", 1), await messageOf("usage", 2)], [
-    "a",
-    "a",
-  ]);
+  assertEquals(
+    [await messageOf("stalled", 1), await messageOf("usage", 2)],
+    ["a", "a"],
+  );
 });
 
 /** Returns the hopeless type and the number of control seeds, if each run has this history. */
@@ -250,11 +256,15 @@ Deno.test("a warm-up asks for longer until each type is served, and doubles that
       periodMs: 9000,
       hasPeerMessages: false,
     },
-    runs: [[40, 300, 30, { atMs: 290, client: 29, seed: 29 }], [40, 8000, 120, {
-      atMs: 7933.333333333333,
-      client: 39,
-      seed: 119,
-    }], [40, 32000, 120, { atMs: 31733.333333333332, client: 39, seed: 119 }]],
+    runs: [
+      [40, 300, 30, { atMs: 290, client: 29, seed: 29 }],
+      [40, 8000, 120, {
+        atMs: 7933.333333333333,
+        client: 39,
+        seed: 119,
+      }],
+      [40, 32000, 120, { atMs: 31733.333333333332, client: 39, seed: 119 }],
+    ],
   });
   assertEquals((await warmUpWith(served)).runs.length, 1);
   assertEquals(
@@ -275,9 +285,10 @@ Deno.test("a warm-up asks for longer until each type is served, and doubles that
 
 Deno.test("a seed without a write is counted, unless it is only a part of a run", async () => {
   const read = [["r", 1, null]];
-  const played = playedOf({
-    history: historyOf({ f: "txn", value: read, result: read }),
-  }, { options: optionsOf("6a") });
+  const played = playedOf(
+    { history: historyOf({ f: "txn", value: read, result: read }) },
+    { options: optionsOf("6a") },
+  );
   const engine = engineOf(() => PASSES, {
     play: () => Promise.resolve(played),
   });

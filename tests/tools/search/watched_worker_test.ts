@@ -57,16 +57,17 @@ Deno.test("a worker is watched only once it has loaded, and until its task is do
   const { say, calls } = fakes.threads[0]!;
   assertEquals(fakes.runTimers(), []);
   for (
-    const answer of [{ alive: "a" }, { left: "b" }, { done: 7 }, {
-      alive: "late",
-    }]
+    const answer of [
+      { alive: "a" },
+      { left: "b" },
+      { done: 7 },
+      { alive: "late" },
+    ]
   ) say(answer);
-  assertEquals([await asked, heard, calls, fakes.runTimers()], [
-    7,
-    [{ alive: "a" }, { left: "b" }],
-    ["task"],
-    [],
-  ]);
+  assertEquals(
+    [await asked, heard, calls, fakes.runTimers()],
+    [7, [{ alive: "a" }, { left: "b" }], ["task"], []],
+  );
 });
 
 Deno.test("a silent worker is terminated after single seconds, and the next task starts another", async () => {
@@ -76,17 +77,16 @@ Deno.test("a silent worker is terminated after single seconds, and the next task
   const old = fakes.threads[0]!;
   old.say({ alive: undefined });
   old.say({ failed: "usage", text: "wrong" });
-  assertEquals([await errorOf(failed), fakes.runTimers()], [
-    "usage: wrong",
-    [],
-  ]);
+  assertEquals(
+    [await errorOf(failed), fakes.runTimers()],
+    ["usage: wrong", []],
+  );
 
   const stalled = worker.ask(2);
-  assertEquals([fakes.runTimers(), old.calls], [[1000, 1000, 500], [
-    1,
-    2,
-    "terminated",
-  ]]);
+  assertEquals(
+    [fakes.runTimers(), old.calls],
+    [[1000, 1000, 500], [1, 2, "terminated"]],
+  );
   assertEquals(
     await errorOf(stalled),
     "stalled: nothing happened for 2.5 s, as in an endless loop (see --stall-seconds)",
@@ -97,10 +97,10 @@ Deno.test("a silent worker is terminated after single seconds, and the next task
   old.say({ done: 0 });
   old.crash("too late");
   fakes.threads[1]!.crash("oops");
-  assertEquals([await errorOf(crashed), fakes.threads[1]!.calls], [
-    "error: oops",
-    [3, "terminated"],
-  ]);
+  assertEquals(
+    [await errorOf(crashed), fakes.threads[1]!.calls],
+    ["error: oops", [3, "terminated"]],
+  );
 });
 
 Deno.test("a stall is the workload's error only while one of its methods runs", async () => {

@@ -118,13 +118,10 @@ function indexOf(
 
 Deno.test("senders: internal messages are counted by type and line, and equal stacks are stored once", () => {
   const [ack, tell] = ["ack", "tell"].map((type) => textOf("n1", { type }));
-  const index = indexOf([
-    ack!,
-    tell!,
-    tell!,
-    tell!,
-    textOf("c1", { type: "read_ok" }),
-  ], [1, 2, 2, 0, 3]);
+  const index = indexOf(
+    [ack!, tell!, tell!, tell!, textOf("c1", { type: "read_ok" })],
+    [1, 2, 2, 0, 3],
+  );
   assertEquals(index.frequent(), [
     { stack: [at(2)], type: "tell", count: 2, share: 0.5 },
     { stack: [at(1)], type: "ack", count: 1, share: 0.25 },

@@ -73,11 +73,10 @@ test("counts: code that ran as often, but at other times, is no handler", async 
     }
     return quoted({ ...run, processes: copy })?.includes("def merge(body):");
   };
-  assertEquals([shifted(50), shifted(500), shifted(-5000)], [
-    true,
-    false,
-    false,
-  ]);
+  assertEquals(
+    [shifted(50), shifted(500), shifted(-5000)],
+    [true, false, false],
+  );
 });
 
 test("counts: a handler must fit the messages of each node", async () => {
@@ -100,8 +99,7 @@ def create():
 });
 
 test("counts: a handler is no callee just because a call has its name", async () => {
-  const source = (runsFor: string) =>
-    `def on_broadcast(self):
+  const source = (runsFor: string) => `def on_broadcast(self):
     self.store.read() # @broadcast
 def read(self):
     if self.values: # @${runsFor}
@@ -110,10 +108,10 @@ def read(self):
     quoted(await counted(source(runsFor), neverTells))?.includes(
       "def read(self):",
     );
-  assertEquals([await quotesRead("read"), await quotesRead("any")], [
-    false,
-    true,
-  ]);
+  assertEquals(
+    [await quotesRead("read"), await quotesRead("any")],
+    [false, true],
+  );
 });
 
 const CALLEES = `def on_read(request):
@@ -247,10 +245,10 @@ test("counts: an endless loop is a task if it has run since the set-up", async (
     return quoted(await counted(source, gossips(1), LONG_COUNTER))?.[0] ===
       "def retry():";
   };
-  assertEquals([await quotesLoop("any"), await quotesLoop("9x100-900")], [
-    true,
-    false,
-  ]);
+  assertEquals(
+    [await quotesLoop("any"), await quotesLoop("9x100-900")],
+    [true, false],
+  );
 });
 
 test("counts: without times, an endless loop is a task if it has started only once", async () => {
@@ -265,10 +263,10 @@ test("counts: without times, an endless loop is a task if it has started only on
     }
     return quoted(run)?.[0] === "def retry():";
   };
-  assertEquals([await quotesLoop("setup"), await quotesLoop("9x100-900")], [
-    true,
-    false,
-  ]);
+  assertEquals(
+    [await quotesLoop("setup"), await quotesLoop("9x100-900")],
+    [true, false],
+  );
 });
 
 test("counts: a thread that only runs the handlers is no background sender", async () => {
@@ -394,8 +392,8 @@ test("margin: it is dropped if the story keeps a failed run that differs from th
   );
   const marginAfter = (run: Repeat) =>
     inFailedRun(first, run, placesOf(run)).margin?.node;
-  assertEquals([marginAfter(first), marginAfter(other)], [
-    first.blame!.node,
-    undefined,
-  ]);
+  assertEquals(
+    [marginAfter(first), marginAfter(other)],
+    [first.blame!.node, undefined],
+  );
 });

@@ -207,11 +207,10 @@ test("lines: without a repeat that fails alike, there is a reason and no error",
     { ...failed, options: { bin } } as unknown as FailedRun,
     signal,
   );
-  assertEquals([lines.lack, lines.sent, lines.isRealTime], [
-    { kind: "language" },
-    [],
-    undefined,
-  ]);
+  assertEquals(
+    [lines.lack, lines.sent, lines.isRealTime],
+    [{ kind: "language" }, [], undefined],
+  );
 });
 
 test("lines: the blocks that never ran need counts", async () => {

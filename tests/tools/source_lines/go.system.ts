@@ -72,14 +72,17 @@ for (const GYRE_NATIVE of ["on", "off"]) {
 }
 
 for (
-  const flag of byForm(["-ldflags=-s -w"], [
-    "-ldflags=-s -w",
-    "-race",
-    "-buildmode=pie",
-    "-trimpath",
-    "-gcflags=-N -l",
-    "-ldflags=-linkmode=external",
-  ])
+  const flag of byForm(
+    ["-ldflags=-s -w"],
+    [
+      "-ldflags=-s -w",
+      "-race",
+      "-buildmode=pie",
+      "-trimpath",
+      "-gcflags=-N -l",
+      "-ldflags=-linkmode=external",
+    ],
+  )
 ) {
   Deno.test(`Go: a program that was built with ${flag} has true lines, and changed source is not quoted`, async () => {
     using project = new Project(FILES);

@@ -161,9 +161,9 @@ Deno.test("Go: locks in any position are recorded, and the program means the sam
   });
   const bin = await built(project, "observed");
   const { stdout, code } = await project.run([bin]);
-  assertEquals([stdout, code], [
-    (await project.run(["go", "run", "."])).stdout,
-    0,
-  ]);
+  assertEquals(
+    [stdout, code],
+    [(await project.run(["go", "run", "."])).stdout, 0],
+  );
   assert(Deno.readTextFileSync(bin).includes("old.(*_gyreCall).end"));
 });

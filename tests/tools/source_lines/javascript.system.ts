@@ -118,15 +118,10 @@ for (const runner of ["tsx", "ts-node"]) {
 
 for (const command of USUAL) {
   for (
-    const bug of byForm(["wait"], [
-      "wait",
-      "print",
-      "compute",
-      "log",
-      "clock",
-      "microtasks",
-      "regex",
-    ])
+    const bug of byForm(
+      ["wait"],
+      ["wait", "print", "compute", "log", "clock", "microtasks", "regex"],
+    )
   ) {
     Deno.test(`JavaScript: the mistake "${bug}" gets no line but its own, with ${command}`, async () => {
       using project = await projectFor(command);

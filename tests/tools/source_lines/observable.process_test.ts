@@ -63,14 +63,17 @@ posixTest(
   "a language without an observer has no lines, and Rust needs its source",
   async () => {
     const folder = folderWith(PROGRAMS);
-    assertEquals([
-      await lackOfObserver(join(folder, "in_c"), undefined),
-      await lackOfObserver(join(folder, "in_rust"), undefined),
-      await lackOfObserver(
-        join(folder, "in_c"),
-        sourceIn(folder, go.compiler!),
-      ),
-    ], [{ kind: "language" }, { kind: "source" }, undefined]);
+    assertEquals(
+      [
+        await lackOfObserver(join(folder, "in_c"), undefined),
+        await lackOfObserver(join(folder, "in_rust"), undefined),
+        await lackOfObserver(
+          join(folder, "in_c"),
+          sourceIn(folder, go.compiler!),
+        ),
+      ],
+      [{ kind: "language" }, { kind: "source" }, undefined],
+    );
   },
 );
 
@@ -84,10 +87,10 @@ posixTest(
       },
     } as unknown as FailedRun;
     const { lines } = await findLines(failed, new AbortController().signal);
-    assertEquals([lines.lack, lines.isRealTime], [
-      { kind: "source" },
-      undefined,
-    ]);
+    assertEquals(
+      [lines.lack, lines.isRealTime],
+      [{ kind: "source" }, undefined],
+    );
   },
 );
 
@@ -133,11 +136,14 @@ Deno.test("a repeat must prove a cause only if the failed run does", () => {
   const withNotes = (...labels: string[]) =>
     ({ notes: labels.map((label) => ({ label })) }) as unknown as Repeat;
   const [proves, hints] = [withNotes("Hint", "Cause"), withNotes("Hint")];
-  assertEquals([
-    keepsProof(proves, proves),
-    keepsProof(proves, hints),
-    keepsProof(hints, hints),
-  ], [true, false, true]);
+  assertEquals(
+    [
+      keepsProof(proves, proves),
+      keepsProof(proves, hints),
+      keepsProof(hints, hints),
+    ],
+    [true, false, true],
+  );
 });
 
 Deno.test("a type is recognized in any spelling, also with a word that marks a handler", () => {

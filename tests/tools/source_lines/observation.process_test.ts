@@ -80,10 +80,10 @@ test("observation: an observer wraps the command, and gets its settings as varia
     const { observation, given } = await start(pace);
     assertEquals(observation.command, { bin: "wrapper", args: ["node"] });
     const { GYRE_REPORTS, ...others } = given.probe!.variables({ A: "a" });
-    assertEquals([GYRE_REPORTS, given.probe!.takes("")], [
-      given.reports,
-      false,
-    ]);
+    assertEquals(
+      [GYRE_REPORTS, given.probe!.takes("")],
+      [given.reports, false],
+    );
     return others;
   };
   const common = { A: "a", LOADED: "yes" };
@@ -96,10 +96,10 @@ test("observation: an observer wraps the command, and gets its settings as varia
     GYRE_REAL_TIME: "1",
   });
   const outside = await start({}, { runtimes: [{ observer: {} } as Runtime] });
-  assertEquals([outside.given.probe, outside.observation.command.bin], [
-    undefined,
-    "node",
-  ]);
+  assertEquals(
+    [outside.given.probe, outside.observation.command.bin],
+    [undefined, "node"],
+  );
 });
 
 test("observation: a process gets its printed lines, and the complete report with the most writes", async () => {
@@ -117,17 +117,21 @@ test("observation: a process gets its printed lines, and the complete report wit
   ) write(name, report(count));
   write("e.json", report(9).slice(0, -1));
   const { processes: [process], printed } = await observation.collect();
-  assertEquals([process?.report?.writes.length, process?.report?.files], [3, [
-    "translated",
-  ]]);
+  assertEquals(
+    [process?.report?.writes.length, process?.report?.files],
+    [3, [
+      "translated",
+    ]],
+  );
   assertEquals(printed, [{ process: process!, text: "a" }]);
   assertEquals(events, ["line a"]);
 });
 
 test("observation: stacks that only the observer wants stay out of the test's log", async () => {
-  const { observation, process, given, events } = await start({}, {
-    mayWait: true,
-  });
+  const { observation, process, given, events } = await start(
+    {},
+    { mayWait: true },
+  );
   given.onLog?.("goroutine 2 [select]:");
   await process.stop();
   assertEquals(events, ["log", "stop"]);

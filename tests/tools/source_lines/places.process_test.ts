@@ -129,10 +129,10 @@ test("places: in a silent node, running code is shown in place of blocked handle
 
 test("places: an uncaught error needs a line, and an unreleased lock a silent node", () => {
   const report = {
-    uncaught: [{ text: "in a library", stack: [] }, {
-      text: "KeyError",
-      stack: at(5),
-    }],
+    uncaught: [
+      { text: "in a library", stack: [] },
+      { text: "KeyError", stack: at(5) },
+    ],
     unreleased: at(5),
   };
   const stack = [{ file, line: 5, code: "ready.wait()" }];

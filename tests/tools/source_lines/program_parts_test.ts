@@ -150,10 +150,11 @@ Deno.test("text: the nearest handler wins, and three of them say nothing", () =>
   });
   const files = (near: string) =>
     text.handlersOf("read", near).map(({ file }) => file);
-  assertEquals(["x/b.py", "x/d.py", "z/e.py"].map(files), [["x/b.py"], [
-    "x/a.py",
-    "x/b.py",
-  ], []]);
+  assertEquals(["x/b.py", "x/d.py", "z/e.py"].map(files), [
+    ["x/b.py"],
+    ["x/a.py", "x/b.py"],
+    [],
+  ]);
 });
 
 Deno.test("text: a lambda in a table is a handler, but a name alone makes none", () => {

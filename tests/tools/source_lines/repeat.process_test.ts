@@ -152,11 +152,14 @@ test("repeat: one that misses a limit again doesn't pass because Gyre has lagged
   );
   const ended = endedRun(result, options, testCommand(["3d"]));
   const first = examine(ended) as Failed;
-  const { symptoms } = examineRepeat({ ended, first }, {
-    result: { ...result, lag: { share: 0.05, longestMs: 100 } },
-    processes: [{ report: {} } as ObservedProcess],
-    printed: [],
-  });
+  const { symptoms } = examineRepeat(
+    { ended, first },
+    {
+      result: { ...result, lag: { share: 0.05, longestMs: 100 } },
+      processes: [{ report: {} } as ObservedProcess],
+      printed: [],
+    },
+  );
   assertEquals(symptoms.failure.kind, "message limit");
 });
 

@@ -54,18 +54,17 @@ Deno.test("repeat: a wrong reply and its write get their lines, in the JSON, the
 Deno.test("repeat: a pass is not repeated", async () => {
   using project = new Project(FILES);
   const { code } = await project.gyre(`test 1 ${OPTIONS} -- correct`);
-  assertEquals([code, project.read("starts"), linesOf(project)], [
-    0,
-    "x",
-    undefined,
-  ]);
+  assertEquals(
+    [code, project.read("starts"), linesOf(project)],
+    [0, "x", undefined],
+  );
 });
 
 for (
-  const [mode, reason] of [["passes", "passed"], [
-    "crashes",
-    "failed in another way",
-  ]]
+  const [mode, reason] of [
+    ["passes", "passed"],
+    ["crashes", "failed in another way"],
+  ]
 ) {
   Deno.test(`repeat: one that ${mode} gives no lines, and leaves the verdict`, async () => {
     using project = new Project(FILES);

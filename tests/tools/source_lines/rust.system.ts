@@ -38,10 +38,10 @@ Deno.test("Rust: each message has its true line, and only the retry never ran", 
 });
 
 for (
-  const profile of byForm([""], [
-    "",
-    'lto = true\nstrip = true\npanic = "abort"',
-  ])
+  const profile of byForm(
+    [""],
+    ["", 'lto = true\nstrip = true\npanic = "abort"'],
+  )
 ) {
   Deno.test(`Rust: a workspace's library has true lines, and no crate is built again, with the profile ${JSON.stringify(profile)}`, async () => {
     const manifest = (name: string) =>

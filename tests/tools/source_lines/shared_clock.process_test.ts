@@ -9,8 +9,9 @@ import { temporaryFolder, test } from "../../support/permissions.ts";
 const folder = temporaryFolder();
 
 test("shared clock: the file has the time that was last published, in ms", () => {
-  const read =
-    () => [...new Float64Array(Deno.readFileSync(`${folder}/clock`).buffer)];
+  const read = () => [
+    ...new Float64Array(Deno.readFileSync(`${folder}/clock`).buffer),
+  ];
   let nowUs = 0;
   const clock = new SharedClock(folder, { nowUs: () => nowUs }, false);
   nowUs = 1500;

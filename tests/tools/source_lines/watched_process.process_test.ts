@@ -74,10 +74,10 @@ test("the first kill of a node waits for its report, and its lines no longer cou
   process.signal("SIGKILL");
   node.onLine("after");
   const stopping = process.stop();
-  assertEquals([events.splice(0), existsSync(join(reports, END_FILE))], [
-    ["before", "SIGSTOP", "SIGCONT"],
-    true,
-  ]);
+  assertEquals(
+    [events.splice(0), existsSync(join(reports, END_FILE))],
+    [["before", "SIGSTOP", "SIGCONT"], true],
+  );
   process.signal("SIGKILL");
   assertEquals(events.splice(0), ["SIGKILL"]);
   exit();

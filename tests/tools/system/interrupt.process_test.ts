@@ -47,10 +47,13 @@ test("each of the three terminating signals aborts the work, and can be outlaste
     return Promise.resolve([before, signal.aborted]);
   });
   outlastInterrupts();
-  assertEquals([states, calls], [
-    [false, true],
-    ["once", "off", "on"].flatMap((method) =>
-      ["SIGINT", "SIGTERM", "SIGHUP"].map((name) => `${method} ${name}`)
-    ),
-  ]);
+  assertEquals(
+    [states, calls],
+    [
+      [false, true],
+      ["once", "off", "on"].flatMap((method) =>
+        ["SIGINT", "SIGTERM", "SIGHUP"].map((name) => `${method} ${name}`)
+      ),
+    ],
+  );
 });

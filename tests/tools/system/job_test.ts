@@ -70,15 +70,17 @@ Deno.test("a job lists its processes, also those whose path it can't read", () =
 
 Deno.test("a job that Windows refuses at any step is closed", () => {
   for (
-    const refusal of [{ SetInformationJobObject: () => 0 }, {
-      OpenProcess: () => 0n,
-    }, { AssignProcessToJobObject: () => 0 }]
+    const refusal of [
+      { SetInformationJobObject: () => 0 },
+      { OpenProcess: () => 0n },
+      { AssignProcessToJobObject: () => 0 },
+    ]
   ) {
     const { api, calls } = fakeWindows(refusal);
-    assertEquals([assignToNewJob(api, 7), calls.at(-1)], [
-      undefined,
-      "close 1",
-    ]);
+    assertEquals(
+      [assignToNewJob(api, 7), calls.at(-1)],
+      [undefined, "close 1"],
+    );
   }
   const { api, calls } = fakeWindows({ CreateJobObjectW: () => 0n });
   assertEquals([assignToNewJob(api, 7), calls], [undefined, []]);

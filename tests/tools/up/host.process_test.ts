@@ -83,10 +83,10 @@ async function run(options: Partial<HostOptions> = {}, refusal?: string) {
   const hasServices = client.subscriptions.has("gyre.lin-kv.>");
   const announcement = JSON.parse(client.take().at(-1)!.text);
   await host.stop();
-  assertEquals([client.isClosed(), process.env["NATS_TOKEN"]], [
-    true,
-    undefined,
-  ]);
+  assertEquals(
+    [client.isClosed(), process.env["NATS_TOKEN"]],
+    [true, undefined],
+  );
   assertEquals(children.filter(({ stdout }) => !stdout.writableEnded), []);
   return {
     reported,
@@ -101,21 +101,17 @@ posixTest(
   "host: it runs its nodes, and the services if it has the first node",
   async () => {
     const all = await run();
-    assertEquals([all.reported, all.processes, all.hasServices, all.waits], [
-      ["nats: server", SERVICES],
-      2,
-      true,
-      [false],
-    ]);
+    assertEquals(
+      [all.reported, all.processes, all.hasServices, all.waits],
+      [["nats: server", SERVICES], 2, true, [false]],
+    );
     const first = await run({ only: ["n1"] });
     assertEquals(first.reported[1], SERVICES);
     const second = await run({ only: ["n2"] });
-    assertEquals([
-      second.reported,
-      second.processes,
-      second.hasServices,
-      second.waits,
-    ], [["nats: server"], 1, false, [true]]);
+    assertEquals(
+      [second.reported, second.processes, second.hasServices, second.waits],
+      [["nats: server"], 1, false, [true]],
+    );
   },
 );
 
@@ -123,10 +119,13 @@ posixTest(
   "host: it starts a server only for a whole local cluster without a login, if none answers",
   async () => {
     const { reported, processes } = await run({}, "ECONNREFUSED");
-    assertEquals([reported, processes], [[
-      "nats: localhost:1, started for this cluster",
-      SERVICES,
-    ], 3]);
+    assertEquals(
+      [reported, processes],
+      [[
+        "nats: localhost:1, started for this cluster",
+        SERVICES,
+      ], 3],
+    );
     await assertRejects(() => run({}, "OTHER"), ConnectionFailure);
     for (
       const login of [
@@ -153,9 +152,12 @@ posixTest(
       workload: "lin-kv",
       source,
     });
-    assertEquals([announcement.source, announcement.spent], [source, {
-      old: 2,
-    }]);
+    assertEquals(
+      [announcement.source, announcement.spent],
+      [source, {
+        old: 2,
+      }],
+    );
     assertEquals(
       ["n1", "n2"].map((id) => existsSync(`${journals}/${id}.workload`)),
       [false, true],

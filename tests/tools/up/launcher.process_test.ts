@@ -154,14 +154,14 @@ test("launcher: the pause before a restart doubles up to 10 s, unless the node h
     await settle();
   }
   const [init] = await node.input();
-  assertEquals([node.init.body.journal_outdated, node.init.body.restarted], [
-    true,
-    false,
-  ]);
-  assertEquals([init.body.journal_outdated, init.body.restarted], [
-    undefined,
-    true,
-  ]);
+  assertEquals(
+    [node.init.body.journal_outdated, node.init.body.restarted],
+    [true, false],
+  );
+  assertEquals(
+    [init.body.journal_outdated, init.body.restarted],
+    [undefined, true],
+  );
   await node.answerInit();
   node.uptime.skip(10_001);
   await node.crash(null);
@@ -171,10 +171,10 @@ test("launcher: the pause before a restart doubles up to 10 s, unless the node h
     ),
     "ended by SIGKILL; it starts again in 0.2 s",
   ]);
-  assertEquals([node.launcher.state.pid, node.launcher.state.uptimeMs], [
-    Deno.pid,
-    undefined,
-  ]);
+  assertEquals(
+    [node.launcher.state.pid, node.launcher.state.uptimeMs],
+    [Deno.pid, undefined],
+  );
   node.client.deliver(
     "gyre.n1.c1",
     line("c1", "n1", { type: "read", msg_id: 1 }),
@@ -184,11 +184,10 @@ test("launcher: the pause before a restart doubles up to 10 s, unless the node h
   ]);
   await node.launcher.stop();
   await node.launcher.start(false);
-  assertEquals([
-    node.clock.timers,
-    node.children.length,
-    node.client.subscriptions.size,
-  ], [0, 8, 0]);
+  assertEquals(
+    [node.clock.timers, node.children.length, node.client.subscriptions.size],
+    [0, 8, 0],
+  );
 });
 
 test("launcher: messages for a node that has over 16 MiB unread are dropped, and counted in the log every 5 s", async () => {
@@ -199,11 +198,14 @@ test("launcher: messages for a node that has over 16 MiB unread are dropped, and
     node.client.deliver("gyre.n1.c1", line("c1", "n1", { type: "read" }));
   };
   for (const excess of [0, 1, 1]) deliverAt(16 * 2 ** 20 + excess);
-  assertEquals([
-    (await node.input()).length,
-    node.launcher.state.dropped,
-    node.printed.length,
-  ], [1, 2, 1]);
+  assertEquals(
+    [
+      (await node.input()).length,
+      node.launcher.state.dropped,
+      node.printed.length,
+    ],
+    [1, 2, 1],
+  );
   await node.clock.advance(10_000);
   deliverAt(Infinity);
   assertEquals(node.printed.map((text) => text.split(", ")[1]), [
@@ -233,13 +235,16 @@ test("a server of Gyre's own must report that it is ready within 5 s", {
     return { outcome };
   };
   await (await starting("Server is ready")).outcome;
-  assertEquals([children[0]!.command, time.clock.timers], [[
-    `${PATH}/nats-server`,
-    "--addr",
-    "host",
-    "--port",
-    "1",
-  ], 0]);
+  assertEquals(
+    [children[0]!.command, time.clock.timers],
+    [[
+      `${PATH}/nats-server`,
+      "--addr",
+      "host",
+      "--port",
+      "1",
+    ], 0],
+  );
   const failed = await starting("port in use");
   children[1]!.end(1);
   assertEquals(await failed.outcome, `${PATH}/nats-server ended: port in use`);
@@ -264,11 +269,11 @@ test("services: an admitted request gets a reply if it has an id", async () => {
   );
   assertEquals(names.sort(), ["lin-kv", "lin-tso", "lww-kv", "seq-kv"]);
   for (
-    const body of [{ type: "write", value: 1 }, {
-      type: "write",
-      value: "refused",
-      msg_id: 1,
-    }, { type: "read", msg_id: 2 }]
+    const body of [
+      { type: "write", value: 1 },
+      { type: "write", value: "refused", msg_id: 1 },
+      { type: "read", msg_id: 2 },
+    ]
   ) {
     client.deliver(
       "gyre.lin-kv.n1",

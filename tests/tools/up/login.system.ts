@@ -110,13 +110,16 @@ test("a wrong password gives one line and exit code 1, without the password", as
   const login = ["--nats", server.address, "--user", "ann"];
   for (const args of [["up", "echo"], ["ask", "n1", "echo"]]) {
     const { code, stdout, stderr } = await output([...args, ...login], { env });
-    assertEquals([code, stdout, stderr], [
-      1,
-      "",
-      `gyre ${
-        args[0]
-      }: the NATS server at ${server.address} refuses the login of ann: check NATS_PASSWORD`,
-    ]);
+    assertEquals(
+      [code, stdout, stderr],
+      [
+        1,
+        "",
+        `gyre ${
+          args[0]
+        }: the NATS server at ${server.address} refuses the login of ann: check NATS_PASSWORD`,
+      ],
+    );
   }
 });
 

@@ -101,11 +101,13 @@ async function run(seed: number): Promise<void> {
       await operator.kill(third);
       await write(id);
       await operator.act(action, id, [other], third);
-    } else {await operator.act(
+    } else {
+      await operator.act(
         action,
         id,
         [other, third].slice(0, random.int(3)),
-      );}
+      );
+    }
     await recover();
   }
   await load.check();

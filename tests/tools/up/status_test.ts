@@ -67,10 +67,13 @@ Deno.test("status: a node shows its most serious problem", () => {
     problem({ refusal: "no" }, { recovery: WAIT }),
     "waits for n2 to start with the same --recover",
   );
-  assertEquals([
-    problem({ refusal: "no", waiting: "later" }),
-    problem({ waiting: "later" }),
-  ], ["no", "later"]);
+  assertEquals(
+    [
+      problem({ refusal: "no", waiting: "later" }),
+      problem({ waiting: "later" }),
+    ],
+    ["no", "later"],
+  );
   assertEquals(
     describeWait({ missing: 1, awaited: ["n2", "n3"], strangers: ["n4"] }),
     "waits for 1 more of n2,n3 to start with the same --recover. Another cluster runs on n4: to give up its data, stop it, then use new directories there",

@@ -126,7 +126,8 @@ function listWrites(
     left.some((user) => !user.isBlind && accepts(user, after));
   const hasEarlierTwin = (move: Move) =>
     move.isBlind &&
-    move !== left.find(({ isBlind, isOptional, after }) =>
+    move !==
+      left.find(({ isBlind, isOptional, after }) =>
         isBlind && isOptional && after === move.after
       );
   // An optional write can wait until its end, or until another move needs it.

@@ -132,15 +132,19 @@ export class Cluster {
       network.connect((message) => this.#answerAsPeer(message), peer.id);
     }
     const { bin, args } = this.#probes.command;
-    this.#processes = new Processes({ ...options, bin, args }, {
-      machine,
-      network,
-      failed,
-      unsupported: (failure) =>
-        ended({ ...failureOf(failure), needsRealTime: true }),
-      onRun: (ms, hadInput) => meter.addRealTime(this.#activity, ms, hadInput),
-      probeOf: (node) => this.#probes.optionsFor(node),
-    });
+    this.#processes = new Processes(
+      { ...options, bin, args },
+      {
+        machine,
+        network,
+        failed,
+        unsupported: (failure) =>
+          ended({ ...failureOf(failure), needsRealTime: true }),
+        onRun: (ms, hadInput) =>
+          meter.addRealTime(this.#activity, ms, hadInput),
+        probeOf: (node) => this.#probes.optionsFor(node),
+      },
+    );
   }
 
   /**

@@ -12,7 +12,7 @@ import { MachineError, type Pace } from "../machine.ts";
 import type { TracerOptions } from "./trace_settings.ts";
 
 /** The npm package that users of Node.js are told to run Gyre with. */
-const DENO = "deno@2.9.6";
+const DENO = "deno@2.9.11";
 
 type Tracer = typeof import("./traced_guests.ts");
 

@@ -84,12 +84,11 @@ export function tracedGuests(
       const env = probe?.variables(programEnv) ?? programEnv;
       const log = (bytes: Uint8Array) =>
         host.log(maskFolderName(bytes, directory));
-      return new TracedProgram([file, ...args], { ...host, log }, {
-        ...settings,
-        env,
-        reports,
-        favoursMain: program.favoursMain,
-      });
+      return new TracedProgram(
+        [file, ...args],
+        { ...host, log },
+        { ...settings, env, reports, favoursMain: program.favoursMain },
+      );
     },
     findLeftoverFile: () => outsideFiles.findLeftover(),
     close() {
@@ -145,16 +144,19 @@ function startShell(onExec?: TraceSettings["onExec"]): void {
   const guests = tracedGuests(pace, {}, onExec);
   let guest;
   try {
-    guest = guests.create({ file: "/bin/sh", args: ["-c", ":"] }, {
-      clock: new NodeClock(0),
-      processId: firstProcessId(0, 0),
-      variant: drawVariant(0, 0, false),
-      random: (purpose) => new Random(0, purpose),
-      output() {},
-      log() {},
-      refused() {},
-      exited() {},
-    });
+    guest = guests.create(
+      { file: "/bin/sh", args: ["-c", ":"] },
+      {
+        clock: new NodeClock(0),
+        processId: firstProcessId(0, 0),
+        variant: drawVariant(0, 0, false),
+        random: (purpose) => new Random(0, purpose),
+        output() {},
+        log() {},
+        refused() {},
+        exited() {},
+      },
+    );
     guest.run(0);
   } finally {
     guest?.kill();

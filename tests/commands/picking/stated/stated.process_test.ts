@@ -130,9 +130,12 @@ test("Gyre says where it has skipped a challenge's command", () =>
     },
     async (folder) => {
       let said = "";
-      await withProgramFor("1", folder, () =>
-        Promise.resolve(), (text) =>
-        said += text);
+      await withProgramFor(
+        "1",
+        folder,
+        () => Promise.resolve(),
+        (text) => said += text,
+      );
       match(said, /^skipping the command in .*Makefile:3, /);
       const { picks } = await programsFor(["1"], ["all"], folder);
       assertEquals(picks, [{
@@ -154,11 +157,14 @@ test("a command can't name a program outside the repository", () =>
   }));
 
 test("arguments and variables apply only to their workload", () =>
-  check({
-    "main.go": GO,
-    "test.sh":
-      `go build -o n\nexport PATH=$PATH:. LD_PRELOAD=a.so NODE_OPTIONS=-r\nW=e ${ECHO} n\n${FAST} n -- gossip`,
-  }, { 1: "W=e .", 2: "-", "3a": ". gossip", "3e": ". gossip" }));
+  check(
+    {
+      "main.go": GO,
+      "test.sh":
+        `go build -o n\nexport PATH=$PATH:. LD_PRELOAD=a.so NODE_OPTIONS=-r\nW=e ${ECHO} n\n${FAST} n -- gossip`,
+    },
+    { 1: "W=e .", 2: "-", "3a": ". gossip", "3e": ". gossip" },
+  ));
 
 test("a binary leads back to its source", async () => {
   const files = {
@@ -185,49 +191,55 @@ test("a binary leads back to its source", async () => {
 });
 
 test("a name in Cargo.toml may have single quotes", () =>
-  check({
-    ...TWO,
-    "r/Cargo.toml": "[package]\nname = 'crab' # not 'r'",
-    "r/src/main.rs": "fn main() {}",
-    "test.sh": `${ECHO} target/release/crab`,
-  }, { 1: "r" }));
+  check(
+    {
+      ...TWO,
+      "r/Cargo.toml": "[package]\nname = 'crab' # not 'r'",
+      "r/src/main.rs": "fn main() {}",
+      "test.sh": `${ECHO} target/release/crab`,
+    },
+    { 1: "r" },
+  ));
 
 test("a Go binary is named after its module, without a major version from v2 on", async () => {
   const binaries = { v1: "v1", v2: "gopher", v10: "gopher", v2x: "v2x" };
   for (const [version, binary] of Object.entries(binaries)) {
-    await check({
-      ...TWO,
-      "g/main.go": GO,
-      "g/go.mod": `module example.com/gopher/${version}`,
-      "test.sh": `${ECHO} ~/go/bin/${binary}`,
-    }, { 1: "g" });
+    await check(
+      {
+        ...TWO,
+        "g/main.go": GO,
+        "g/go.mod": `module example.com/gopher/${version}`,
+        "test.sh": `${ECHO} ~/go/bin/${binary}`,
+      },
+      { 1: "g" },
+    );
   }
 });
 
 test("a target, or else the order, tells 3d from 3e", async () => {
-  await check({ ...TWO, "test.sh": `${FAST} x.py\n${FAST} y/z.py` }, {
-    "3d": "x.py",
-    "3e": "y/z.py",
-  });
-  await check({
-    ...TWO,
-    Makefile: `3e:\n\t${FAST} x.py\n3d:\n\t${FAST} y/z.py`,
-  }, { "3d": "y/z.py", "3e": "x.py" });
+  await check(
+    { ...TWO, "test.sh": `${FAST} x.py\n${FAST} y/z.py` },
+    { "3d": "x.py", "3e": "y/z.py" },
+  );
+  await check(
+    { ...TWO, Makefile: `3e:\n\t${FAST} x.py\n3d:\n\t${FAST} y/z.py` },
+    { "3d": "y/z.py", "3e": "x.py" },
+  );
 });
 
 test("copied commands neither overrule names nor prove a solution", async () => {
   await check({ "x.py": NODE, "README.md": `${ECHO} x.py` }, { 1: "x.py*" });
   const text = `${ECHO} x.py\n${IDS} gone.py\n${FAST} x.py`;
   const files = { ...TWO, "ids.py": NODE, "broadcast.py": NODE };
-  await check({ ...files, "README.md": text }, {
-    1: "x.py*",
-    2: "ids.py",
-    "3d": "broadcast.py",
-  });
+  await check(
+    { ...files, "README.md": text },
+    { 1: "x.py*", 2: "ids.py", "3d": "broadcast.py" },
+  );
   await check({ ...files, "test.sh": text }, { 1: "x.py", "3d": "x.py" });
-  await check({ ...files, "test.sh": `${FAST} ids.py` }, {
-    "3d": "broadcast.py",
-  });
+  await check(
+    { ...files, "test.sh": `${FAST} ids.py` },
+    { "3d": "broadcast.py" },
+  );
 });
 
 test("a single challenge uses the command, and says where it is", () =>
@@ -253,18 +265,20 @@ test("names decide without commands: generate, a variant, the only program", asy
   const files = { "generate.py": NODE, "echo.py": NODE, "echo_alt.py": NODE };
   await check(files, { 1: "echo.py", 2: "generate.py" });
   await check({ ...files, "ids.py": NODE }, { 2: "ids.py" });
-  await check({ "3a.py": NODE, "build.rs": "fn main() {}" }, {
-    1: "-",
-    "3a": "3a.py",
-    "3b": "-",
-  });
+  await check(
+    { "3a.py": NODE, "build.rs": "fn main() {}" },
+    { 1: "-", "3a": "3a.py", "3b": "-" },
+  );
 });
 
 test("a wrapper may change to the top folder, and a script for nix-shell is no node", () =>
-  check({
-    ...TWO,
-    "Makefile": `first:\n\t${ECHO} scripts/one.sh`,
-    "scripts/one.sh":
-      '#!/bin/sh\nHERE="$(dirname "$0")"\ncd "$(dirname "$HERE")" || exit 1\nexec ./x.py echo',
-    "bin/kafkanode": "#!/usr/bin/env nix-shell\n",
-  }, { 1: "x.py echo", "5a": "-" }));
+  check(
+    {
+      ...TWO,
+      "Makefile": `first:\n\t${ECHO} scripts/one.sh`,
+      "scripts/one.sh":
+        '#!/bin/sh\nHERE="$(dirname "$0")"\ncd "$(dirname "$HERE")" || exit 1\nexec ./x.py echo',
+      "bin/kafkanode": "#!/usr/bin/env nix-shell\n",
+    },
+    { 1: "x.py echo", "5a": "-" },
+  ));

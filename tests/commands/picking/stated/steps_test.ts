@@ -308,11 +308,14 @@ Deno.test("tests: the options of maelstrom test, and then the names around it, g
       undefined,
     ],
   );
-  assertEquals([
-    parts("broadcast", "3e"),
-    parts("kafka", "efficient"),
-    parts("broadcast", "efficient"),
-  ], ["3e", "5c", "3b"]);
+  assertEquals(
+    [
+      parts("broadcast", "3e"),
+      parts("kafka", "efficient"),
+      parts("broadcast", "efficient"),
+    ],
+    ["3e", "5c", "3b"],
+  );
   assertEquals(
     [
       "lein run test",
@@ -444,14 +447,17 @@ Deno.test("tests: a name narrows the parts down, and the target comes before the
     const [step] = stepsIn(command, "shell", file);
     return readMaelstromTest({ ...step!, label })?.ids.join(" ");
   };
-  assertEquals([
-    partsOf("multi", "5c.sh", "x"),
-    partsOf("", "5c.sh", "5b -- 5b"),
-    partsOf("", "run.sh", "5b -- x 5c"),
-    partsOf("", "run.sh", "5b"),
-    partsOf("", "5a.sh", "x"),
-    partsOf("5a", "run.sh", "x"),
-  ], ["5b", "5c", "5c", "5b", "5b 5c", "5a"]);
+  assertEquals(
+    [
+      partsOf("multi", "5c.sh", "x"),
+      partsOf("", "5c.sh", "5b -- 5b"),
+      partsOf("", "run.sh", "5b -- x 5c"),
+      partsOf("", "run.sh", "5b"),
+      partsOf("", "5a.sh", "x"),
+      partsOf("5a", "run.sh", "x"),
+    ],
+    ["5b", "5c", "5c", "5b", "5b 5c", "5a"],
+  );
 });
 
 Deno.test("tests: a command needs a program, and Maelstrom right before the word test", () =>

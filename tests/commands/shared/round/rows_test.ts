@@ -148,20 +148,20 @@ Deno.test("a pass with unanswered requests is not repeated, but says that other 
     const plans = { a: { grades: ["valid?" as const] }, b: {} };
     const { runs, rows } = await play(plans, { maxJobs: maxJobs! });
     const text = tableLines(rows).join("\n");
-    assertEquals([runs.length, text.match(/at the same time/g)?.length], [
-      2,
-      notes,
-    ]);
+    assertEquals(
+      [runs.length, text.match(/at the same time/g)?.length],
+      [2, notes],
+    );
   }
 });
 
 Deno.test("a failure is not repeated if its row had the machine to itself", async () => {
   const plans = { a: { grades: ["invalid?" as const] }, b: {} };
   const { peaks, rows } = await play(plans, { freeUpTo: 0 });
-  assertEquals([peaks, rows[0]!.result.ending.grade], [
-    ["a: 1", "b: 1"],
-    "invalid",
-  ]);
+  assertEquals(
+    [peaks, rows[0]!.result.ending.grade],
+    [["a: 1", "b: 1"], "invalid"],
+  );
 });
 
 Deno.test("--test-count goes on after a repeat, until a run fails", async () => {
@@ -232,15 +232,18 @@ Deno.test("rows that fail with the same error of a node print it once", async ()
   const failing = (text: string, isCrash: boolean): Plan => (
     { grades: ["failed"], nodeError: { text, isCrash } }
   );
-  const { rows } = await play({
-    a: failing("NameError", true),
-    b: failing("KeyError", false),
-    c: failing("NameError", true),
-    d: failing("KeyError", false),
-    e: failing("TypeError", true),
-    f: { ...failing("quit", true), grades: ["unknown"] },
-    g: { ...failing("quit", true), grades: ["unknown"] },
-  }, { maxJobs: 1 });
+  const { rows } = await play(
+    {
+      a: failing("NameError", true),
+      b: failing("KeyError", false),
+      c: failing("NameError", true),
+      d: failing("KeyError", false),
+      e: failing("TypeError", true),
+      f: { ...failing("quit", true), grades: ["unknown"] },
+      g: { ...failing("quit", true), grades: ["unknown"] },
+    },
+    { maxJobs: 1 },
+  );
   const text = tableLines(rows).join("\n");
   assertEquals(text.match(/\w+Error/g), ["NameError", "KeyError", "TypeError"]);
   assertEquals(rows.at(-1)!.sameErrorAs, undefined, "it has no verdict");

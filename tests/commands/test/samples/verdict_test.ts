@@ -371,11 +371,10 @@ Deno.test("samples: a crash while a reply is missing fails, and the first line n
         `Invalid: 1 of 1 sample failed. In sample 1, ${words}.`,
       );
       assertEquals([grade, row], ["invalid", "  1  failed"]);
-      assertEquals([json.samples[0].passed, json.samples[0].runs, json.hints], [
-        false,
-        1,
-        [],
-      ]);
+      assertEquals(
+        [json.samples[0].passed, json.samples[0].runs, json.hints],
+        [false, 1, []],
+      );
     }
   }
   match(
@@ -415,11 +414,10 @@ Deno.test("samples: --strict fails a pass only for a hint about a mistake", asyn
     verdictOn(PARTIAL, lines, { isStrict: true, output });
   for (const further of [[], [reply(2, { type: "error", code: 10 })]]) {
     const { grade, text, json } = await strictly([reply(1), ...further]);
-    assertEquals([grade, json.verdict, json.passed], [
-      "invalid",
-      "valid",
-      false,
-    ]);
+    assertEquals(
+      [grade, json.verdict, json.passed],
+      ["invalid", "valid", false],
+    );
     match(
       text,
       /^Invalid: 1 sample passed, but --strict allows no such hints\.[^]*Hint: /,

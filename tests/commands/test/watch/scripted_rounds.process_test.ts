@@ -31,8 +31,8 @@ const WATCH = `
   let draws = 0;
   Math.random = () => ++draws / 1000;
   const self = { file: Deno.execPath(), args: ["eval", ${
-  JSON.stringify(ROUND)
-}, "rounds"] };
+    JSON.stringify(ROUND)
+  }, "rounds"] };
   const print = console.error;
   let ended = 0;
   console.error = (text) => {
@@ -49,20 +49,23 @@ test("watch: a change starts a round, which keeps the seed only after a failure"
       cwd,
       env: { NO_COLOR: "1" },
     });
-    assertEquals([code, ...stderr.split("\n")], [
-      0,
-      "gyre test: watching 1 file. Ctrl-C ends this.",
-      "Short search: not run. Test: failed.",
-      "",
-      "──── a.py changed ────",
-      "gyre test: watching 1 file. Ctrl-C ends this.",
-      "Short search: not run. Test: passed.",
-      "",
-      "──── a.py and 1 other file changed ────",
-      "gyre test: watching 2 files. Ctrl-C ends this.",
-      "Short search: not run. Test: failed.",
-      "",
-    ]);
+    assertEquals(
+      [code, ...stderr.split("\n")],
+      [
+        0,
+        "gyre test: watching 1 file. Ctrl-C ends this.",
+        "Short search: not run. Test: failed.",
+        "",
+        "──── a.py changed ────",
+        "gyre test: watching 1 file. Ctrl-C ends this.",
+        "Short search: not run. Test: passed.",
+        "",
+        "──── a.py and 1 other file changed ────",
+        "gyre test: watching 2 files. Ctrl-C ends this.",
+        "Short search: not run. Test: failed.",
+        "",
+      ],
+    );
     const rounds = readFileSync(join(cwd, "rounds"), "utf8").trim().split("\n")
       .map((line) => JSON.parse(line));
     assertEquals(

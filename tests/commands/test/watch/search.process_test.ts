@@ -134,9 +134,12 @@ test("short search: refused flags cost only the search, but other errors are thr
   const { task, searched, calls } = await search(PASS, {
     refusal: new UsageError("no such fault"),
   });
-  assertEquals([searched, calls], [{ task }, [
-    "the short search can't run: no such fault",
-  ]]);
+  assertEquals(
+    [searched, calls],
+    [{ task }, [
+      "the short search can't run: no such fault",
+    ]],
+  );
   await assertRejects(() => search(PASS, { refusal: new Error("a bug") }));
 });
 

@@ -193,10 +193,10 @@ posixTest(
 posixTest(
   "side search: if the test has stopped it for nothing, it runs again",
   async () => {
-    const { finding, lastLine } = await playRound([DROPS_ONE, ECHO], [
-      endsWhenStopped,
-      () => Promise.resolve(FINDING),
-    ]);
+    const { finding, lastLine } = await playRound(
+      [DROPS_ONE, ECHO],
+      [endsWhenStopped, () => Promise.resolve(FINDING)],
+    );
     assertEquals(finding?.summary, FINDING.summary);
     assertEquals(lastLine, "Short search: failed. Test: passed.");
   },

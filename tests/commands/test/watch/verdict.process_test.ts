@@ -137,10 +137,10 @@ test("watch: it learns of a failure before the search for lines, and its last li
       return Promise.resolve(withStory());
     },
   });
-  assertEquals([early, line()], [
-    "What failed: a value is lost",
-    "What failed: n0 exited. boom",
-  ]);
+  assertEquals(
+    [early, line()],
+    ["What failed: a value is lost", "What failed: n0 exited. boom"],
+  );
 });
 
 Deno.test("watch: the last line prefers the search's finding, and names the row of a table", () => {

@@ -74,11 +74,10 @@ Deno.test("watch: a proven cause counts without a verdict, and an error of Gyre 
 });
 
 Deno.test("watch: a row that may be unsolved runs first only once it has passed", () => {
-  const rows = [{ id: "1", program: undefined }, {
-    id: "2",
-    program: "/r/all.py",
-    mayBeUnsolved: true,
-  }];
+  const rows = [
+    { id: "1", program: undefined },
+    { id: "2", program: "/r/all.py", mayBeUnsolved: true },
+  ];
   const firstAfter = (...passed: string[]) =>
     orderRows(rows, { changed: [resolve("/r/all.py")], failed: [], passed })
       .first

@@ -101,9 +101,9 @@ function hasNewerNeighbour(file: string): boolean {
 const UNOFFICIAL = says(
   "This run differs from the official challenge in {flags}[. The limits don't apply with {faults}]",
   (run, { flags, faults }) =>
-    run.results.challenge && itemsOf(flags).every((flag) =>
-      hasFlag(run, flag)
-    ) && (!faults || hasFlag(run, "--nemesis")),
+    run.results.challenge &&
+    itemsOf(flags).every((flag) => hasFlag(run, flag)) &&
+    (!faults || hasFlag(run, "--nemesis")),
 );
 
 export const COMMAND = {
@@ -200,9 +200,9 @@ export const COMMAND = {
             hasFlag(run, flag)
           ) &&
           (run.messages.filter(({ src, dest }) =>
-              !/^c\d/.test(src) && !/^c\d/.test(dest)
-            )
-              .length / run.operations.length).toFixed(1) === figure,
+            !/^c\d/.test(src) && !/^c\d/.test(dest)
+          )
+            .length / run.operations.length).toFixed(1) === figure,
       ),
     ],
   },

@@ -161,7 +161,8 @@ export const CONTRASTS = {
         "a node must serve its clients; expected {type}_ok",
         (found, { type }) =>
           found.body.type === type &&
-          found.part === (isUnanswered(found)
+          found.part ===
+            (isUnanswered(found)
               ? "no reply in time"
               : `error ${found.reply?.body.code}`),
       ),

@@ -85,7 +85,7 @@ export const COUNTS = {
         (call, run, { all }) =>
           isRefused(call) &&
           sent(run, { dest: call.dest, type: `${call.body.type}` })
-              .filter(isRefused).length === toCount(all || "1"),
+            .filter(isRefused).length === toCount(all || "1"),
       ),
     ],
   },
@@ -138,7 +138,7 @@ export const COUNTS = {
         return equal &&
           [equal, [message]].some((copies) =>
             countArrivals(copies, wrongReply(run, message.dest)?.t) ===
-              Number(count || 2)
+            Number(count || 2)
           );
       }),
     ],

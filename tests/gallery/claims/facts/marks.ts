@@ -196,8 +196,8 @@ export const LABELS = {
         (call, run) =>
           !hasClient(call) &&
           asked(run, call.src).filter(({ t, reply }) =>
-              t <= call.t && call.t <= arrival(reply)
-            ).length > 1,
+            t <= call.t && call.t <= arrival(reply)
+          ).length > 1,
       ),
     ],
   },
@@ -253,9 +253,10 @@ export const ARROWS = {
     fact:
       "A blamed arrow has a label that names a defect, or is the only reply that was found wrong.",
     checks: [labels("", (message, { story }) => {
-      const kinds = story.arrows.find(({ m }) =>
-        m === message.m
-      )?.labels.map(({ kind }) => kind) ?? [];
+      const kinds =
+        story.arrows.find(({ m }) => m === message.m)?.labels.map(({ kind }) =>
+          kind
+        ) ?? [];
       if (
         kinds.some((kind) =>
           !["operation", "node-call", "similar"].includes(kind)
@@ -265,9 +266,7 @@ export const ARROWS = {
       }
       const suspects = story.problems.contrast?.found ??
         story.arrows.filter((arrow) =>
-          arrow.labels.some(({ kind }) =>
-            kind === "operation"
-          )
+          arrow.labels.some(({ kind }) => kind === "operation")
         );
       return kinds.includes("operation") && suspects.length === 1 &&
         suspects[0]?.operation === message.request?.op;

@@ -303,10 +303,14 @@ export const RAFT = {
       `{node} led term {count} at {time} s without entry {count2}, which ${COMMIT}`,
       (run, parts) =>
         +parts.count > +parts.count3 &&
-        isTrueLoss(run, parts, (commit) =>
-          appendsOf(run, parts.node, parts.count).some((one) =>
-            isAt(parts.time, one) && isWithout(run, one, commit)
-          )),
+        isTrueLoss(
+          run,
+          parts,
+          (commit) =>
+            appendsOf(run, parts.node, parts.count).some((one) =>
+              isAt(parts.time, one) && isWithout(run, one, commit)
+            ),
+        ),
     )],
   },
   "replaced-entry": {

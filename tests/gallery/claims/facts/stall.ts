@@ -163,8 +163,8 @@ export const STALL = {
           findPartition(time, isolated, run) !== undefined &&
           (!list ||
             run.story.notes.some(({ text }) =>
-                text.includes(`From ${time2} s`)
-              ) &&
+              text.includes(`From ${time2} s`)
+            ) &&
               list.split("; ").every((item) => isTrueCount(item, run))),
       ),
       labels("one of {count}", (message, run, { count }) => {

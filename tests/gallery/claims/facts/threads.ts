@@ -294,9 +294,10 @@ export const THREADS = {
         'Waits here: {node} at the end of the run[, after sending "{type}" (Still waits here, after sending "{type}")]',
         (place, run, { node, type }) =>
           isStuckAt(place, run, node, false) &&
-          (!type || sent(run, { src: node, type }).some(({ reply }) =>
-            !hasArrived(reply)
-          )),
+          (!type ||
+            sent(run, { src: node, type }).some(({ reply }) =>
+              !hasArrived(reply)
+            )),
       ),
       marksLine(
         "Waits here: {count} {unit} of {node}, in {call}",

@@ -65,9 +65,10 @@ Deno.test("a loop is explained by its commonest request and error", () => {
 Deno.test("a loop on a missing key should create it, or start empty", () => {
   const advise = (type: string) =>
     explainLoop((run) => fail(run, 2, 20, { type }), { type })?.remedy;
-  assertEquals(["cas", "read"].map(advise), [{ kind: "create-key" }, {
-    kind: "start-empty",
-  }]);
+  assertEquals(["cas", "read"].map(advise), [
+    { kind: "create-key" },
+    { kind: "start-empty" },
+  ]);
 });
 
 Deno.test("a loop whose requests all differ is explained by its first, without advice", () => {

@@ -17,9 +17,12 @@ function circulate(
   run = new Run().broadcast(7),
 ): Run {
   for (const i of upTo(copies)) {
-    run.wait(waitMs).send(`n${i % nodes}`, `n${(i + 1) % nodes}`, {}, {
-      travelMs,
-    });
+    run.wait(waitMs).send(
+      `n${i % nodes}`,
+      `n${(i + 1) % nodes}`,
+      {},
+      { travelMs },
+    );
     run.wait(travelMs);
   }
   return run;

@@ -88,8 +88,8 @@ Deno.test("unbuffered reading is advised if the request came within 100 ms of an
   const advise = (ms: number, dest = "n0") =>
     findLateInput(stall((run) => run.at(ms).send("n1", dest)))?.remedy;
   assertEquals([400, 401, 500, 501].filter((ms) => advise(ms)), [401, 500]);
-  assertEquals([advise(500), advise(500, "n2")], [
-    { kind: "read-unbuffered" },
-    undefined,
-  ]);
+  assertEquals(
+    [advise(500), advise(500, "n2")],
+    [{ kind: "read-unbuffered" }, undefined],
+  );
 });

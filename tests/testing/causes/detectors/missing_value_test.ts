@@ -128,9 +128,12 @@ Deno.test("another node is blamed if it got the value, and its own final read la
     "value-as-string",
   ]);
   for (
-    const read of [{ final: false }, { result: [70] }, { result: undefined }, {
-      node: "n0",
-    }]
+    const read of [
+      { final: false },
+      { result: [70] },
+      { result: undefined },
+      { node: "n0" },
+    ]
   ) assertEquals(withRead(read)?.kind, "value-not-sent");
 });
 

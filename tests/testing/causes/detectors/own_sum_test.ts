@@ -44,10 +44,11 @@ Deno.test("a counter that has only its own additions is told to share", () => {
     "n0 returned only the sum of its own additions [share-counts]",
   );
   for (
-    const change of [{ result: 3 }, { check: "set" }, {
-      result: 5,
-      other: "n0",
-    }]
+    const change of [
+      { result: 3 },
+      { check: "set" },
+      { result: 5, other: "n0" },
+    ]
   ) {
     assertEquals(explainSum(undefined, change), undefined);
   }

@@ -17,11 +17,11 @@ function linked(...messages: [src: string, dest: string, body: object][]) {
 
 Deno.test("a request is found by its sender, its receiver and the text of its id", () => {
   const requestOf = (id: unknown, src = "n1", dest = "n0") =>
-    linked(["n0", "n1", { msg_id: 1 }], ["n0", "n1", { msg_id: 2n ** 60n }], [
-      src,
-      dest,
-      { in_reply_to: id },
-    ])[2];
+    linked(
+      ["n0", "n1", { msg_id: 1 }],
+      ["n0", "n1", { msg_id: 2n ** 60n }],
+      [src, dest, { in_reply_to: id }],
+    )[2];
   const ids = [1, "1", "01", 2, 2n ** 60n, 2n ** 60n + 1n];
   assertEquals(ids.map((id) => requestOf(id)), [0, 0, -1, -1, 1, -1]);
   assertEquals([requestOf(1, "n2"), requestOf(1, "n1", "n2")], [-1, -1]);
@@ -30,10 +30,14 @@ Deno.test("a request is found by its sender, its receiver and the text of its id
 Deno.test("zero is a reply's id only if such a request exists, and its type doesn't always have it", () => {
   const zeros = { msg_id: 0, in_reply_to: 0 };
   assertEquals(
-    linked(["n0", "n1", zeros], ["n1", "n0", zeros], ["n1", "n0", {
-      ...zeros,
-      type: "ack",
-    }]),
+    linked(
+      ["n0", "n1", zeros],
+      ["n1", "n0", zeros],
+      ["n1", "n0", {
+        ...zeros,
+        type: "ack",
+      }],
+    ),
     [-1, -1, 0],
   );
 });
@@ -92,8 +96,8 @@ Deno.test("only error and the types that end in _ok are answers by their name", 
 
 Deno.test("a message with the in_reply_to 0 is a reply only if it has a request", () => {
   const { body } = createMessage({ in_reply_to: 0 });
-  assertEquals([isReply({ body }), isReply({ body, request: 0 })], [
-    false,
-    true,
-  ]);
+  assertEquals(
+    [isReply({ body }), isReply({ body, request: 0 })],
+    [false, true],
+  );
 });

@@ -36,10 +36,11 @@ Deno.test("contains: takes neither an index nor a text for the value", () => {
 
 Deno.test("a value is under a key in a map, after it in a list, or beside it in a record", () => {
   const isMatch = (body: unknown) => containsUnderKey(body, 9, 16);
-  const matches = [{ 9: [16] }, { txn: [["w", 9, 0, 16]] }, {
-    msg: "16",
-    key: "9",
-  }];
+  const matches = [
+    { 9: [16] },
+    { txn: [["w", 9, 0, 16]] },
+    { msg: "16", key: "9" },
+  ];
   assertEquals(matches.filter(isMatch), matches);
   assertEquals(
     [

@@ -60,9 +60,7 @@ Deno.test("any node may know a value that was added during a gap in the trace", 
     [5, 6].map((completeFromMessage) =>
       findFields(send, { completeFromMessage })
     ),
-    [[], [
-      ".a[]",
-    ]],
+    [[], [".a[]"]],
   );
 });
 
@@ -73,9 +71,10 @@ Deno.test("a field that stays in the older half of the values is doubtful", () =
     run.send("n0", "n1", { a: 2 });
     run.send("n0", "n1", { b: 3 });
   });
-  assertEquals([values.valueFields, values.unconfirmedFields].map(toPaths), [[
-    ".b",
-  ], [".a"]]);
+  assertEquals([values.valueFields, values.unconfirmedFields].map(toPaths), [
+    [".b"],
+    [".a"],
+  ]);
   assertEquals(
     [2, 3, 9].map((value) => values.findUnconfirmedCarriers(value).length),
     [1, 0, 0],
@@ -170,9 +169,9 @@ Deno.test("carriers are in the order of sending, and a lost one is no arrival", 
 
 Deno.test("a collection is one value, whatever the order of its keys", () => {
   const { values } = new Run().broadcast({ a: 1, b: 2 }).table();
-  assertEquals([values.has({ b: 2, a: 1 }), values.has({ a: 1 })], [
-    true,
-    false,
-  ]);
+  assertEquals(
+    [values.has({ b: 2, a: 1 }), values.has({ a: 1 })],
+    [true, false],
+  );
   assertEquals(values.findCarriers({ a: 1 }), new Set());
 });

@@ -28,13 +28,10 @@ Deno.test("each acknowledged value has a route to its last node, the fastest fir
       value: 70,
       startMs: 10,
       totalMs: 10,
-      hops: [{ m: 6, src: "n0", dest: "n1", keptMs: 2.1, travelMs: 3 }, {
-        m: 7,
-        src: "n1",
-        dest: "n2",
-        keptMs: 4.9,
-        travelMs: 0,
-      }],
+      hops: [
+        { m: 6, src: "n0", dest: "n1", keptMs: 2.1, travelMs: 3 },
+        { m: 7, src: "n1", dest: "n2", keptMs: 4.9, travelMs: 0 },
+      ],
     },
   ]);
 });

@@ -39,11 +39,10 @@ Deno.test("the lists in a map are one field, and reading them leaves the body un
     messages,
     (key) => typeof key === "string" && ids.has(key),
   );
-  assertEquals(fields.map(({ cells }) => cells[0]!.parts), [["n0", "n1"], [
-    1,
-    2,
-    3,
-  ]]);
+  assertEquals(fields.map(({ cells }) => cells[0]!.parts), [
+    ["n0", "n1"],
+    [1, 2, 3],
+  ]);
   assertEquals(messages[0]!.body["byNode"], byNode);
 });
 
@@ -74,9 +73,14 @@ Deno.test("a constant is no value, neither for causes nor for gyre show", () => 
 });
 
 Deno.test("a route follows the first arrivals, not the first departures", () => {
-  const table = tableWith(add(5), ["n0", "n2", { value: 5 }, 50], ["n0", "n1", {
-    value: 5,
-  }], ["n1", "n2", { value: 5 }]);
+  const table = tableWith(
+    add(5),
+    ["n0", "n2", { value: 5 }, 50],
+    ["n0", "n1", {
+      value: 5,
+    }],
+    ["n1", "n2", { value: 5 }],
+  );
   assertEquals(table.routeTo("n2", 5).map(({ m }) => m), [2, 3]);
 });
 
@@ -93,11 +97,11 @@ Deno.test("outside sets, a field is bookkeeping if it changes more often than cl
 });
 
 Deno.test("an acknowledgement needs neither an id nor a certain name", () => {
-  const table = tableWith(["n0", "n1", {}], ["n1", "n0", { type: "got" }], [
-    "n0",
-    "n1",
-    {},
-  ]);
+  const table = tableWith(
+    ["n0", "n1", {}],
+    ["n1", "n0", { type: "got" }],
+    ["n0", "n1", {}],
+  );
   assertEquals(table.messages.map((one) => table.isAcknowledgement(one)), [
     false,
     true,
@@ -111,10 +115,13 @@ Deno.test("a sequence number doesn't stand in for a value that was skipped", () 
     ...[0, 1, 3, 4].flatMap((
       value,
       seq,
-    ): Sent[] => [["n0", "n1", { value, seq }], ["n0", "n2", {
-      type: "ping",
-      seq,
-    }]]),
+    ): Sent[] => [
+      ["n0", "n1", { value, seq }],
+      ["n0", "n2", {
+        type: "ping",
+        seq,
+      }],
+    ]),
   );
   const countOf = (value: number) =>
     table.internal.filter((one) => table.carries(one, value)).length;
@@ -144,10 +151,10 @@ Deno.test("the payload of a request to a store has only the fields that the stor
   assertEquals(payload("read"), { key: 1 });
   assertEquals(payload("write"), { key: 1, value: 2 });
   assertEquals(payload("cas"), { key: 1, from: 3, to: 4 });
-  assertEquals([payload("other"), payload("read", "lin-tso")], [
-    fields,
-    fields,
-  ]);
+  assertEquals(
+    [payload("other"), payload("read", "lin-tso")],
+    [fields, fields],
+  );
 });
 
 Deno.test("outside sets, a value is carried in a result or a payload, also as text", () => {

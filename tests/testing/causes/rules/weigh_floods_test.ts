@@ -95,10 +95,10 @@ Deno.test("a storm explains a failed set-up only if its requests fail", () => {
         kind: "no-set-up",
       }),
     );
-  assertEquals([{}, errorBody(11)].map(inSetUp), [["cause", "unrelated"], [
-    "cause",
-    "cause",
-  ]]);
+  assertEquals([{}, errorBody(11)].map(inSetUp), [
+    ["cause", "unrelated"],
+    ["cause", "cause"],
+  ]);
 });
 
 Deno.test("a storm of encoded values is only a fact", () => {

@@ -132,10 +132,10 @@ const NEEDS_SEARCH = [
 
 Deno.test("a write with an unknown outcome prevents the proof of a wrong refusal", () => {
   const { text, proof } = check(historyOf(NEEDS_SEARCH))!;
-  assertEquals([text, proof], [
-    "key 7: no order explains operations 0, 1, 2 and 3",
-    undefined,
-  ]);
+  assertEquals(
+    [text, proof],
+    ["key 7: no order explains operations 0, 1, 2 and 3", undefined],
+  );
 });
 
 Deno.test("a failure with a proof comes before one without", () => {
@@ -243,10 +243,14 @@ Deno.test("an append with an unknown outcome is lost only once it has been read"
   const unknown = append({ ...UNKNOWN, result: undefined });
   assertEquals(failureOf([unknown, readList([])]), undefined);
   const found = failureOf([unknown, readList([1]), readList([])]);
-  assertEquals([found?.text, found?.operations], [
-    "a read of key 7 at n1 found 1, but a later read at n1 found nothing",
-    [2, 1, 0],
-  ]);
+  assertEquals(
+    [found?.text, found?.operations],
+    ["a read of key 7 at n1 found 1, but a later read at n1 found nothing", [
+      2,
+      1,
+      0,
+    ]],
+  );
 });
 
 Deno.test("an append that nobody had confirmed before a read is not the lost one", () => {

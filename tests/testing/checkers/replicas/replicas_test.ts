@@ -42,13 +42,17 @@ async function simulate(
     seed: 1,
     setUp(node, { journal }) {
       const own: { state: State } = { state: { numbers: [] } };
-      const replica = new Replica<number, null>(node, {
-        apply: (n) => own.state.numbers.push(n),
-        read: () => own.state,
-        save: () => own.state,
-        restore: (saved) => own.state = saved as State,
-        ...change(own, node),
-      }, { compactAfter, journal });
+      const replica = new Replica<number, null>(
+        node,
+        {
+          apply: (n) => own.state.numbers.push(n),
+          read: () => own.state,
+          save: () => own.state,
+          restore: (saved) => own.state = saved as State,
+          ...change(own, node),
+        },
+        { compactAfter, journal },
+      );
       node.after(200, async () => {
         if (node.nodeId !== "n0" || node.isRestarted) return;
         for (let n = 1; n <= 12; n++) {
@@ -151,11 +155,14 @@ Deno.test("replicas: states that differ without changing a result only get a hin
     ...noting(7, (node) => node.nodeId)(own, node),
     read: () => own.state.numbers,
   }));
-  assertEquals([text, hints], ["", [{
-    check: "replicas-agree",
-    text:
-      `the states of n0 and n1 first differ after the command 7 (log entry 8): save().note is "n0" on n0, but "n1" on n1. No result differed, so this may be harmless, like a label or another order. 'apply' may depend only on its command and on the state that 'save' returns, not on a clock, random numbers or the node's id`,
-  }]]);
+  assertEquals(
+    [text, hints],
+    ["", [{
+      check: "replicas-agree",
+      text:
+        `the states of n0 and n1 first differ after the command 7 (log entry 8): save().note is "n0" on n0, but "n1" on n1. No result differed, so this may be harmless, like a label or another order. 'apply' may depend only on its command and on the state that 'save' returns, not on a clock, random numbers or the node's id`,
+    }]],
+  );
 });
 
 Deno.test("replicas: different results fail, and a label is not named as their cause", async () => {

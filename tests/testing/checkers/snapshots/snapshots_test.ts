@@ -167,9 +167,12 @@ Deno.test("snapshots: a lost part that shows only in a later `save` gets a hint"
     let count = 0;
     return { apply: () => void own.list.push(++count), read: () => null };
   });
-  assertEquals([outcome, hints.map(({ check }) => check)], ["pass", [
-    "snapshots",
-  ]]);
+  assertEquals(
+    [outcome, hints.map(({ check }) => check)],
+    ["pass", [
+      "snapshots",
+    ]],
+  );
   assertStringIncludes(
     hints[0]!.text,
     "Then save()[2] is 1; without the snapshot, it is 3. No result differed",
@@ -253,9 +256,11 @@ Deno.test("snapshots: a new order is a flaw only if the workload rejects it", as
 Deno.test("snapshots: a check that fails anyway says nothing about order", async () => {
   const faults = [{ kind: "crash", node: "n0", at: 900, until: 950 }] as const;
   assertEquals(
-    await reasons(reversing, { workload: FAILING, faults }, {
-      compactAfter: 2,
-    }),
+    await reasons(
+      reversing,
+      { workload: FAILING, faults },
+      { compactAfter: 2 },
+    ),
     "list: wrong",
   );
 });

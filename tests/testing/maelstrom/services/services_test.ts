@@ -206,10 +206,11 @@ Deno.test("lww-kv: a merge advances the clock, so that a later write beats what 
   // Each request picks the source of a merge, its target, and the replica that answers.
   const picks = [[0, 0, 0], [0, 1, 1], [0, 1, 1]].flat();
   const kv = new LwwKv({ int: () => picks.shift() ?? 0 });
-  const replies = [{ type: "write", value: "old" }, {
-    type: "write",
-    value: "new",
-  }, { type: "read" }].map((body) =>
+  const replies = [
+    { type: "write", value: "old" },
+    { type: "write", value: "new" },
+    { type: "read" },
+  ].map((body) =>
     kv.handle({ src: "n1", dest: "lww-kv", body: { ...body, key: 1 } })
   );
   assertEquals(replies.at(-1), { type: "read_ok", value: "new" });

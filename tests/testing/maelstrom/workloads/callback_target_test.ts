@@ -69,19 +69,24 @@ Deno.test("callback target: a node's first RPCs are lost, answered, and slowly r
       in_reply_to: 2,
     }),
   );
-  assertEquals([...target.rpcs.values()], [
-    { msgId: 0, repliedAt: [], isRefused: false },
-    { msgId: 1, repliedAt: [1000], isRefused: false },
-    { msgId: 2, repliedAt: [1700], isRefused: true },
-  ]);
+  assertEquals(
+    [...target.rpcs.values()],
+    [
+      { msgId: 0, repliedAt: [], isRefused: false },
+      { msgId: 1, repliedAt: [1000], isRefused: false },
+      { msgId: 2, repliedAt: [1700], isRefused: true },
+    ],
+  );
 });
 
 Deno.test("callback target: repeats, other types and messages without a msg_id get no reply", () => {
   const target = new CallbackTarget(["n1"], 1);
-  const bodies = [echo(0), echo(0), { ...echo(1), type: "other" }, {
-    type: "echo",
-    echo: 2,
-  }];
+  const bodies = [
+    echo(0),
+    echo(0),
+    { ...echo(1), type: "other" },
+    { type: "echo", echo: 2 },
+  ];
   assertEquals(bodies.flatMap((body) => ask(target, body)), []);
   assertEquals([...target.rpcs.keys()], [0, 2]);
 });

@@ -26,10 +26,11 @@ Deno.test("callbacks workload: a simulation also sends RPCs to nobody, and of an
 });
 
 Deno.test("callbacks workload: each operation has its request, and its field in the reply", () => {
-  const operations = [{ f: "echo", value: 7 }, { f: "pending" }, {
-    f: "fire",
-    value: { target: "n3" },
-  }];
+  const operations = [
+    { f: "echo", value: 7 },
+    { f: "pending" },
+    { f: "fire", value: { target: "n3" } },
+  ];
   assertEquals(operations.map(callbacksWorkload.request), [
     { type: "echo", echo: 7 },
     { type: "pending_count" },
@@ -114,8 +115,12 @@ Deno.test("callbacks workload: the verdict counts the RPCs", () => {
 
 Deno.test("callbacks workload: a wrong number is a hint, unless replies are aimed at the scan", () => {
   const outcomes = (result: number, aimsAtReaper: boolean) => {
-    const callbackEvents =
-      () => [{ kind: "scan" as const, result, calls: 2, allCalls: 2 }];
+    const callbackEvents = () => [{
+      kind: "scan" as const,
+      result,
+      calls: 2,
+      allCalls: 2,
+    }];
     const workload = create("callbacks", { callbackEvents, aimsAtReaper });
     return [workload.check([]), workload.checkForHints!([])].map((
       findings,
@@ -141,8 +146,11 @@ Deno.test("callbacks workload: a pass claims the calls only if it has checked th
 });
 
 Deno.test("callbacks workload: an error that the program has caught is a hint", () => {
-  const callbackEvents =
-    () => [{ kind: "caught-error" as const, text: "KeyError: 4", place: null }];
+  const callbackEvents = () => [{
+    kind: "caught-error" as const,
+    text: "KeyError: 4",
+    place: null,
+  }];
   const hints = create("callbacks", { callbackEvents }).checkForHints!(
     [],
   );

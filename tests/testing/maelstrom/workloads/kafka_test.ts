@@ -97,10 +97,10 @@ Deno.test("kafka workload: only Maelstrom's checks decide, and a short test may 
       .filter((
         { outcome },
       ) => outcome !== "pass").length;
-  assertEquals([failures({ isShort: false }), failures({ isShort: true })], [
-    1,
-    0,
-  ]);
+  assertEquals(
+    [failures({ isShort: false }), failures({ isShort: true })],
+    [1, 0],
+  );
 });
 
 Deno.test("kafka workload: evidence and the summary count the acknowledged sends", () => {

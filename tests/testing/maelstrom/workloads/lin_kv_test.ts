@@ -10,11 +10,11 @@ Deno.test("lin-kv workload: a simulation draws a key, a kind of operation and it
     [0, 0.5, 0.9].map((kind) =>
       linKvWorkload.generate(draws(0.5, kind, 0), 180, [])
     ),
-    [{ f: "read", key: 4 }, { f: "write", key: 4, value: 0 }, {
-      f: "cas",
-      key: 4,
-      value: [0, 4],
-    }],
+    [
+      { f: "read", key: 4 },
+      { f: "write", key: 4, value: 0 },
+      { f: "cas", key: 4, value: [0, 4] },
+    ],
   );
 });
 
@@ -57,10 +57,10 @@ Deno.test("lin-kv workload: a register lasts for 20 processes or 1,000 operation
 
 Deno.test("lin-kv workload: writes alone prove nothing, and a wrong null is only a hint", () => {
   const test = create("lin-kv");
-  const history = historyOf([{ f: "write", value: 1 }, {
-    f: "read",
-    result: null,
-  }]);
+  const history = historyOf([
+    { f: "write", value: 1 },
+    { f: "read", result: null },
+  ]);
   assertEquals(test.missingEvidence?.(history.slice(0, 1)), "no-read");
   assertEquals(test.missingEvidence?.(history), undefined);
   assertEquals(

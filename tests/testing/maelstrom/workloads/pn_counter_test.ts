@@ -14,24 +14,26 @@ Deno.test("counter workloads: each has its own share of reads, and range of addi
   const generate = (workload: Workload, ...fractions: number[]) =>
     workload.generate(draws(...fractions), 0, []);
   const read = { f: "read" };
-  assertEquals([
-    generate(pnCounterWorkload, 0.8),
-    generate(pnCounterWorkload, 0.79, 0),
-    generate(pnCounterWorkload, 0.79),
-  ], [read, add(-5), add(5)]);
-  assertEquals([
-    generate(test, 0.49),
-    generate(test, 0.5, 0),
-    generate(test, 0.5),
-  ], [read, add(-5), add(4)]);
-  assertEquals([
-    generate(gCounterWorkload, 0.5),
-    generate(gCounterWorkload, 0.49),
-  ], [read, add(4)]);
-  assertEquals([
-    generate(create("g-counter"), 0.66),
-    generate(create("g-counter"), 0.67),
-  ], [read, add(4)]);
+  assertEquals(
+    [
+      generate(pnCounterWorkload, 0.8),
+      generate(pnCounterWorkload, 0.79, 0),
+      generate(pnCounterWorkload, 0.79),
+    ],
+    [read, add(-5), add(5)],
+  );
+  assertEquals(
+    [generate(test, 0.49), generate(test, 0.5, 0), generate(test, 0.5)],
+    [read, add(-5), add(4)],
+  );
+  assertEquals(
+    [generate(gCounterWorkload, 0.5), generate(gCounterWorkload, 0.49)],
+    [read, add(4)],
+  );
+  assertEquals(
+    [generate(create("g-counter"), 0.66), generate(create("g-counter"), 0.67)],
+    [read, add(4)],
+  );
 });
 
 Deno.test("counter workloads: only final reads decide, and a stale one before is a hint", () => {

@@ -22,10 +22,10 @@ Deno.test("transaction workloads: a simulation finally reads each key of the reg
     txn([r(9, null)], { probe: true }),
     { f: "other" },
   ]);
-  assertEquals(txnRwRegisterWorkload.final?.(history), [{
-    f: "txn",
-    value: [1, 2, 3, 4].map((key) => r(key, null)),
-  }, { f: "txn", value: [r(5, null)] }]);
+  assertEquals(txnRwRegisterWorkload.final?.(history), [
+    { f: "txn", value: [1, 2, 3, 4].map((key) => r(key, null)) },
+    { f: "txn", value: [r(5, null)] },
+  ]);
 });
 
 Deno.test("transaction workloads: evidence needs rules, a write, and a read of it", () => {

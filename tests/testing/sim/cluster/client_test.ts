@@ -85,11 +85,10 @@ Deno.test("Client: records a successful operation", () => {
 Deno.test("Client: after a timeout it continues as another process, and notes a late reply", () => {
   const { time, client, entry } = setUp();
   time.runTo(10_000);
-  assertEquals([entry.error, entry.unanswered, client.gaveUp], [
-    "no reply",
-    "timeout",
-    true,
-  ]);
+  assertEquals(
+    [entry.error, entry.unanswered, client.gaveUp],
+    ["no reply", "timeout", true],
+  );
   client.enqueue(OPERATION);
   client.receive(reply());
   assertEquals([entry.status, entry.isAnsweredLate], ["info", true]);
@@ -145,10 +144,10 @@ Deno.test("Client: accepts a reply from another node only with `acceptsAnySender
     const { client, entry, violations } = setUp({ acceptsAnySender });
     client.receive(reply({ msg_id: 1 }, "n1"));
     client.receive(reply({ msg_id: 2 }, "n1"));
-    assertEquals([entry.status, violations], [
-      acceptsAnySender ? "ok" : "info",
-      [],
-    ]);
+    assertEquals(
+      [entry.status, violations],
+      [acceptsAnySender ? "ok" : "info", []],
+    );
   }
 });
 
@@ -238,10 +237,10 @@ Deno.test("Client: follow-ups come before waiting operations, and end after 10,0
   const { client } = setUp({}, { followUp: () => [{ f: "again" }] });
   client.enqueue(OPERATION);
   client.timeoutEvent();
-  assertEquals([client.current?.follows, client.current?.probe], [
-    4,
-    undefined,
-  ]);
+  assertEquals(
+    [client.current?.follows, client.current?.probe],
+    [4, undefined],
+  );
   for (let i = 1; i < 10_000; i++) client.timeoutEvent();
   assertEquals(client.current?.f, "again");
   client.timeoutEvent();

@@ -45,9 +45,8 @@ Deno.test("ExpectedOutput: a dropped reply is the one that expires first", () =>
   output.removeDropped();
   output.add(envelope("d"), 30);
   output.consume(encode("a\nb\nd\n"));
-  assertEquals([world.sent, world.violations, output.byteCount], [
-    ["a", "b", "d"],
-    [],
-    0,
-  ]);
+  assertEquals(
+    [world.sent, world.violations, output.byteCount],
+    [["a", "b", "d"], [], 0],
+  );
 });

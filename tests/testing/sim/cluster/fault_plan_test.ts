@@ -38,18 +38,18 @@ function crashingNodes(
 Deno.test("planFaults: the details of each kind span their ranges", () => {
   const ranges: [FaultKind, lowest: object, highest: object][] = [
     ["loss", { probability: 0.01 }, { probability: 0.5 }],
-    ["slow", { src: "n0", dest: "n0", factor: 2 }, {
-      src: "n4",
-      dest: "n4",
-      factor: 101,
-    }],
+    [
+      "slow",
+      { src: "n0", dest: "n0", factor: 2 },
+      { src: "n4", dest: "n4", factor: 101 },
+    ],
     ["drift", { node: "n0", rate: 0.5 }, { node: "n4", rate: 2 }],
     ["wall-clock", { node: "n0", byMs: -1e9 }, { node: "n4", byMs: 1e9 - 1 }],
-    ["busy", { node: "n0", messageMs: 0, callbackMs: 0 }, {
-      node: "n4",
-      messageMs: 19,
-      callbackMs: 3,
-    }],
+    [
+      "busy",
+      { node: "n0", messageMs: 0, callbackMs: 0 },
+      { node: "n4", messageMs: 19, callbackMs: 3 },
+    ],
   ];
   for (const [kind, lowest, highest] of ranges) {
     assertEquals<unknown>(planExtreme(kind, 0), {

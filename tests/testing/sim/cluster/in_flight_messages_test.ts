@@ -38,10 +38,10 @@ Deno.test("InFlightMessages: both copies of a duplicated message arrive intact",
   const { time, arrivals, messages, first } = setUp();
   messages.duplicate(first, 500);
   time.runTo(9000);
-  assertEquals([arrivals, messages.list()], [[
-    "intact at 3000",
-    "intact at 3500",
-  ], []]);
+  assertEquals(
+    [arrivals, messages.list()],
+    [["intact at 3000", "intact at 3500"], []],
+  );
 });
 
 Deno.test("InFlightMessages: finds a copy by its index or event, or else the next to arrive", () => {
@@ -49,11 +49,10 @@ Deno.test("InFlightMessages: finds a copy by its index or event, or else the nex
   messages.duplicate(first, 500);
   messages.duplicate(first, 100);
   messages.reschedule(first, 4000);
-  assertEquals([
-    messages.find(7)?.index,
-    messages.find(7, 1)?.index,
-    messages.find(7, 3),
-  ], [2, 1, undefined]);
+  assertEquals(
+    [messages.find(7)?.index, messages.find(7, 1)?.index, messages.find(7, 3)],
+    [2, 1, undefined],
+  );
   assertEquals(messages.findByEvent(time.queue.first!)?.index, 2);
   messages.drop(messages.find(7)!);
   assertEquals(messages.list().map(({ copy }) => copy), [0, 1]);

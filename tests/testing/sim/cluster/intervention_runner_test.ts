@@ -139,10 +139,10 @@ Deno.test("interventions: a new plan replaces only those to come", async () => {
     RangeError,
   );
   simulation.planInterventions([crash, crash]);
-  assertEquals(simulation.snapshot().interventions, [{
-    intervention: pause,
-    outcome: "done",
-  }, { intervention: crash, outcome: "to come" }]);
+  assertEquals(simulation.snapshot().interventions, [
+    { intervention: pause, outcome: "done" },
+    { intervention: crash, outcome: "to come" },
+  ]);
 });
 
 Deno.test("interventions: a message can be delayed, duplicated and delivered at once", async () => {

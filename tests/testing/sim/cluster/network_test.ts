@@ -28,10 +28,10 @@ Deno.test("Network: a slow link delays one direction up to a limit, and never sp
     [latency("n0", "n1"), latency("n0", "n2"), latency("n2", "n1")],
     [6000, 2000, 2000],
   );
-  assertEquals([latency("n0", "n1", 5000), latency("n0", "n1", 0)], [
-    5000,
-    2000,
-  ]);
+  assertEquals(
+    [latency("n0", "n1", 5000), latency("n0", "n1", 0)],
+    [5000, 2000],
+  );
 });
 
 Deno.test("Network: reordering adds up to 20 latencies of at least 1 ms, except for clients", () => {
@@ -48,11 +48,10 @@ Deno.test("Network: reordering adds up to 20 latencies of at least 1 ms, except 
       0,
     );
   };
-  assertEquals([slowest(0, "n0"), slowest(2, "n0"), slowest(2, "c1")], [
-    19_999,
-    41_999,
-    0,
-  ]);
+  assertEquals(
+    [slowest(0, "n0"), slowest(2, "n0"), slowest(2, "c1")],
+    [19_999, 41_999, 0],
+  );
 });
 
 Deno.test("Network: a partition separates only the receivers that it lists", () => {

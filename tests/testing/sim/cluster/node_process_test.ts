@@ -56,12 +56,15 @@ Deno.test("NodeProcess: a crash loses the input, the timers, the RPCs and the pa
     pending: [],
     ended: [],
   });
-  assertEquals([
-    process.isPaused,
-    process.turns.wasPaused,
-    process.timers.size,
-    process.drainsInMs,
-  ], [false, false, 0, 0]);
+  assertEquals(
+    [
+      process.isPaused,
+      process.turns.wasPaused,
+      process.timers.size,
+      process.drainsInMs,
+    ],
+    [false, false, 0, 0],
+  );
   process.checkDrained();
   assertEquals(test.violations, []);
   assertEquals(test.rareEvents, ["crash with RPCs pending"]);
@@ -118,9 +121,12 @@ Deno.test("NodeProcess: a reply that arrives during a pause beats the RPC's time
     ]);
     await test.advance(20);
     process.turns.resume();
-    assertEquals([process.heldUpUntilMs(), test.rareEvents], [20, [
-      "pause across a deadline",
-    ]]);
+    assertEquals(
+      [process.heldUpUntilMs(), test.rareEvents],
+      [20, [
+        "pause across a deadline",
+      ]],
+    );
     await test.advance(100);
     assertEquals([
       (await reply).type,
@@ -138,11 +144,10 @@ Deno.test("NodeProcess: is held up by work and by pauses, but not while it keeps
   const test = await TestProcess.start();
   const { process } = test;
   process.turns.resume();
-  assertEquals([
-    process.heldUpUntilMs(),
-    process.io.isWriting,
-    process.io.isCatchingUp,
-  ], [-Infinity, false, false]);
+  assertEquals(
+    [process.heldUpUntilMs(), process.io.isWriting, process.io.isCatchingUp],
+    [-Infinity, false, false],
+  );
   process.messageMs = 3;
   await test.deliver({ type: "a" });
   await test.advance(10);
@@ -155,10 +160,10 @@ Deno.test("NodeProcess: is held up by work and by pauses, but not while it keeps
 Deno.test("NodeProcess: counts a request before init", async () => {
   const test = new TestProcess();
   await test.deliver({ type: "early", msg_id: 1 });
-  assertEquals([test.rareEvents, test.violations], [
-    ["request before init"],
-    [],
-  ]);
+  assertEquals(
+    [test.rareEvents, test.violations],
+    [["request before init"], []],
+  );
 });
 
 Deno.test("NodeProcess: a timer's delay must be one that a real timer keeps", () => {
@@ -261,16 +266,15 @@ Deno.test("NodeProcess: on pipes, a timeout waits while the process looks for in
   assert(process.io.isWriting);
   await test.advance(0);
   test.time.runTo(10_000); // fires the timer, but doesn't end its turn
-  assertEquals([process.io.isCatchingUp, process.io.isExpiryDeferred], [
-    true,
-    true,
-  ]);
+  assertEquals(
+    [process.io.isCatchingUp, process.io.isExpiryDeferred],
+    [true, true],
+  );
   await test.advance(48);
-  assertEquals([process.io.isCatchingUp, await reply, test.violations], [
-    false,
-    "timeout",
-    [],
-  ]);
+  assertEquals(
+    [process.io.isCatchingUp, await reply, test.violations],
+    [false, "timeout", []],
+  );
 });
 
 Deno.test("NodeProcess: on pipes, a killed node's messages are not even refused", async () => {
@@ -303,8 +307,8 @@ Deno.test("NodeProcess: a line that is cut to nothing doesn't count as invalid",
   const test = await TestProcess.start();
   test.process.arrive(envelope("", { garbled: true }));
   await test.advance(0);
-  assertEquals([test.violations, test.process.snapshot().stats], [
-    [],
-    test.node.stats(),
-  ]);
+  assertEquals(
+    [test.violations, test.process.snapshot().stats],
+    [[], test.node.stats()],
+  );
 });

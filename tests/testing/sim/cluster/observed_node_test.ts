@@ -95,19 +95,20 @@ Deno.test("an observed node doesn't count a refused promise as an RPC, and may c
   test.rpc();
   await assertRejects(() => test.node.rpc("n1", { type: "ask" }));
   await test.node.close();
-  assertEquals([
-    test.process.snapshot().ended.map(({ how }) => how),
-    test.violations,
-  ], [["cancelled"], []]);
+  assertEquals(
+    [test.process.snapshot().ended.map(({ how }) => how), test.violations],
+    [["cancelled"], []],
+  );
 });
 
 Deno.test("an observed node warns of surplus arguments, although it doesn't pass them on", async () => {
   const request = { src: "n1", dest: "n0", body: { type: "a", msg_id: 1 } };
-  const calls = [["on", "a", never, {}], ["every", 1, never], [
-    "after",
-    1,
-    never,
-  ], ["reply", request, {}]] as const;
+  const calls = [
+    ["on", "a", never, {}],
+    ["every", 1, never],
+    ["after", 1, never],
+    ["reply", request, {}],
+  ] as const;
   for (const [method, ...args] of calls) {
     const { node, logKinds } = await TestProcess.start();
     Reflect.apply(node[method], node, [...args, "surplus"]);

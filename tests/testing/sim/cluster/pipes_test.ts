@@ -40,10 +40,10 @@ Deno.test("Pipes: a step completes a read before it runs a task", () => {
   pipes.step();
   world.runTo(2000);
   pipes.step();
-  assertEquals([world.transfers, pipes.canStep], [
-    ["read 2", "task at 2"],
-    false,
-  ]);
+  assertEquals(
+    [world.transfers, pipes.canStep],
+    [["read 2", "task at 2"], false],
+  );
 });
 
 Deno.test("Pipes: backpressure means unwritten output and no pending read", () => {

@@ -28,11 +28,10 @@ Deno.test("ProcessClock: a new rate applies from now on", () => {
   time.runTo(1000);
   clock.rate = 2;
   time.runTo(2000);
-  assertEquals([clock.nowMs, clock.arrivalMs, clock.nextTurnUsAt(5000)], [
-    3,
-    3,
-    3000,
-  ]);
+  assertEquals(
+    [clock.nowMs, clock.arrivalMs, clock.nextTurnUsAt(5000)],
+    [3, 3, 3000],
+  );
 });
 
 Deno.test("ProcessClock: `nextTurnUsAt` makes up for rounding", () => {

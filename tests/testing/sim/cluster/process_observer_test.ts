@@ -29,12 +29,15 @@ Deno.test("ProcessObserver: keeps the last RPCs that have ended, until a restart
   for (let i = 0; i <= ENDED_KEPT; i++) test.rpc(10);
   await test.advance(10);
   const { ended } = test.process.snapshot();
-  assertEquals([ended.length, ended[0]], [ENDED_KEPT, {
-    id: 2,
-    dest: "n1",
-    how: "reaped",
-    atMs: 10,
-  }]);
+  assertEquals(
+    [ended.length, ended[0]],
+    [ENDED_KEPT, {
+      id: 2,
+      dest: "n1",
+      how: "reaped",
+      atMs: 10,
+    }],
+  );
   test.process.start();
   assertEquals(test.process.snapshot().ended, []);
 });
@@ -134,10 +137,10 @@ Deno.test("ProcessObserver: at the end, only timers that a handler may await sti
 Deno.test("ProcessObserver: waits for a thenable's microtasks, but doesn't call it", () => {
   const test = new TestProcess();
   test.observer.trackResult({ then: () => assert(false) }, () => "a thenable");
-  assertEquals([test.continuations, test.process.hasUnfinishedWork], [
-    1,
-    false,
-  ]);
+  assertEquals(
+    [test.continuations, test.process.hasUnfinishedWork],
+    [1, false],
+  );
 });
 
 Deno.test("ProcessObserver: finds a timer that belongs to no RPC and no work, also after others have ended", async () => {

@@ -44,10 +44,13 @@ Deno.test("SetUp: each round waits for all nodes, and a restarted node gets only
   assertEquals(reply("n1", "c03", { type: "topology_ok" }), []);
   setUp.onProcessStart("n0");
   time.runTo(10_000_000);
-  assertEquals([events.splice(0), setUp.isReady("n0")], [[
-    "c04 n0 init",
-    "c05 n0 init",
-  ], false]);
+  assertEquals(
+    [events.splice(0), setUp.isReady("n0")],
+    [[
+      "c04 n0 init",
+      "c05 n0 init",
+    ], false],
+  );
   assertEquals(reply("n0", "c05", { type: "init_ok" }), []);
   assertEquals([setUp.isReady("n0"), time.queue.size], [true, 0]);
 });

@@ -32,11 +32,10 @@ Deno.test("SimulatedStdin: a read takes the bytes that fit, and null follows the
   stdin.deliver(envelope("abc"));
   stdin.deliver(envelope("d"), "unterminated");
   stdin.close();
-  assertEquals([await read(5), await read(), await read()], [
-    "\ufeffab",
-    "c\nd",
-    null,
-  ]);
+  assertEquals(
+    [await read(5), await read(), await read()],
+    ["\ufeffab", "c\nd", null],
+  );
   assertEquals(world.transfers, ["read 5", "read 3", "read 0"]);
   assertEquals(world.wakes, 5);
 });
@@ -53,11 +52,10 @@ Deno.test("SimulatedStdin: chunks keep their order, and a line counts once its l
   const count = stdin.read(new Uint8Array(10));
   assertEquals(stdin.completeRead(), false);
   world.runTo(150);
-  assertEquals([stdin.completeRead(), await count, stdin.unreadLineCount], [
-    true,
-    4,
-    2,
-  ]);
+  assertEquals(
+    [stdin.completeRead(), await count, stdin.unreadLineCount],
+    [true, 4, 2],
+  );
 });
 
 Deno.test("SimulatedStdin: the node must get each line, without its final carriage return", () => {
@@ -93,11 +91,10 @@ Deno.test("SimulatedStdin: the process must skip a line beyond the limit, and re
 Deno.test("SimulatedStdin: a line that isn't UTF-8 arrives, but must be skipped", async () => {
   const { stdin, read } = setUp();
   stdin.deliver(envelope("ab", { garbled: true }));
-  assertEquals([await read(), stdin.unreadLineCount, stdin.pendingSkipCount], [
-    "\ufffdb\n",
-    0,
-    1,
-  ]);
+  assertEquals(
+    [await read(), stdin.unreadLineCount, stdin.pendingSkipCount],
+    ["\ufffdb\n", 0, 1],
+  );
 });
 
 Deno.test("SimulatedStdin: finds an unread reply by its id and sender", () => {

@@ -32,11 +32,10 @@ function startWrite(
 
 Deno.test("SimulatedStdout: a quick reader takes all at once, which the process learns in a task", async () => {
   const { world, tasks, stdout, written } = startWrite("quick");
-  assertEquals([world.sent, stdout.isWriting, stdout.isWaitingForReader], [
-    ["abc"],
-    true,
-    false,
-  ]);
+  assertEquals(
+    [world.sent, stdout.isWriting, stdout.isWaitingForReader],
+    [["abc"], true, false],
+  );
   tasks.runNext();
   assertEquals([await written, stdout.isWriting], [4, false]);
 });

@@ -78,13 +78,10 @@ Deno.test("faults: those of interventions are numbered after the planned ones", 
 Deno.test("faults: callbacks throw and take time only while their faults last", async () => {
   const window = { at: 0, until: 400 };
   const { simulation, n0 } = await idleRun({
-    faults: [{ ...window, kind: "throw", probability: 1 }, {
-      ...window,
-      kind: "busy",
-      node: "n0",
-      messageMs: 0,
-      callbackMs: 1,
-    }],
+    faults: [
+      { ...window, kind: "throw", probability: 1 },
+      { ...window, kind: "busy", node: "n0", messageMs: 0, callbackMs: 1 },
+    ],
   });
   n0.rpc("n1", { type: "echo" }, () => {});
   assertEquals(simulation.snapshot().nodes[0]?.state, "slow");

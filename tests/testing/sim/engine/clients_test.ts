@@ -81,20 +81,21 @@ Deno.test("clients: repeat a refused final operation four times within 30 s", as
   );
   assertEquals(
     repeats.map(({ index, value, invokedAt }) => [index, value, invokedAt]),
-    [[3, "last", 8600], [5, "last", 16_100], [7, "last", 23_600], [
-      9,
-      "last",
-      31_100,
-    ]],
+    [
+      [3, "last", 8600],
+      [5, "last", 16_100],
+      [7, "last", 23_600],
+      [9, "last", 31_100],
+    ],
   );
   assertEquals(simulatedMs, 31_200);
 });
 
 Deno.test("clients: repeat no final operation that succeeds, or without `repeatsFinal`", async () => {
-  const cases = [{ workload: { ...WITH_FINAL, repeatsFinal: true } }, {
-    workload: WITH_FINAL,
-    setUp: refusingNode,
-  }];
+  const cases = [
+    { workload: { ...WITH_FINAL, repeatsFinal: true } },
+    { workload: WITH_FINAL, setUp: refusingNode },
+  ];
   for (const options of cases) {
     assertEquals(
       (await smallRun({ operations: 0, ...options }).run()).history.length,
@@ -172,10 +173,10 @@ Deno.test("clients: follow-ups and added operations belong to the load, unless t
   ]);
   assertEquals(history.filter(({ final }) => final).length, 2);
   // The probe and its follow-up overlap with the load, so their messages count.
-  assertEquals([metrics.operations, metrics.messagesPerOperation?.all], [
-    4,
-    12 / 4,
-  ]);
+  assertEquals(
+    [metrics.operations, metrics.messagesPerOperation?.all],
+    [4, 12 / 4],
+  );
 });
 
 Deno.test("clients: a reply is overdue only after both timeouts, and never if clients are kept", async () => {

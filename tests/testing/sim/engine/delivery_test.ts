@@ -47,8 +47,9 @@ Deno.test("delivery: a service gets no replies, and need not answer", async () =
 });
 
 Deno.test("delivery: `checkStored` replaces `check` once a service has stored something", async () => {
-  const checker =
-    (check: string) => () => [{ check, outcome: "pass", text: "" } as const];
+  const checker = (check: string) => () => [
+    { check, outcome: "pass", text: "" } as const,
+  ];
   const workload = {
     ...echoWorkload,
     check: checker("plain"),
@@ -78,10 +79,10 @@ Deno.test("delivery: a duplicated message is counted once, and never corrupted",
   const always = { at: 0, until: 1000, probability: 1 };
   const { counts, outcome } = await smallRun({
     operations: 1,
-    faults: [{ kind: "duplication", ...always }, {
-      kind: "corruption",
-      ...always,
-    }],
+    faults: [
+      { kind: "duplication", ...always },
+      { kind: "corruption", ...always },
+    ],
   }).run();
   assertEquals([outcome, counts.duplicated, counts.garbled], ["pass", 3, 0]);
 });

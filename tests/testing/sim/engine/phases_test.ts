@@ -26,12 +26,10 @@ Deno.test("the end: counts RPCs, late replies and rare events", async () => {
   }
   const { counts: { rpcs, replied, reaped, late }, sometimes } =
     await simulation.run();
-  assertEquals({ rpcs, replied, reaped, late }, {
-    rpcs: 2,
-    replied: 1,
-    reaped: 1,
-    late: 1,
-  });
+  assertEquals(
+    { rpcs, replied, reaped, late },
+    { rpcs: 2, replied: 1, reaped: 1, late: 1 },
+  );
   assertEquals(sometimes["late reply"], 1);
 });
 
@@ -52,10 +50,10 @@ Deno.test("the end: reports a node that has not answered init", async () => {
     nodes: 1,
     setUp: (node) => node.on("init", () => new Promise(() => {})),
   }).run();
-  assertEquals(violations.map(({ check, kind }) => [check, kind]), [[
-    "set-up",
-    "no-set-up",
-  ], ["unfinished", undefined]]);
+  assertEquals(violations.map(({ check, kind }) => [check, kind]), [
+    ["set-up", "no-set-up"],
+    ["unfinished", undefined],
+  ]);
 });
 
 Deno.test("the end: waits for the `init` of a node that has just restarted", async () => {
@@ -81,11 +79,10 @@ Deno.test("the end: later messages change neither the trace nor the counts", asy
   n0.rpc("n1", { type: "echo" }, () => {});
   await simulation.step();
   assert(simulation.result === result);
-  assertEquals([events, result.counts.rpcs, simulation.snapshot().messages], [
-    [],
-    0,
-    [],
-  ]);
+  assertEquals(
+    [events, result.counts.rpcs, simulation.snapshot().messages],
+    [[], 0, []],
+  );
 });
 
 /** Returns the violations of a run in which one of two nodes also does some other work. */

@@ -37,10 +37,13 @@ Deno.test("a rejection is the first violation, and is logged with its node and t
     onLog: (entry) => log.push(entry),
     onTrace: (line) => trace.push(line),
   }).run();
-  assertEquals([reasons[0], violations.map(({ check }) => check)], [REASON, [
-    "unhandled",
-    "echo",
-  ]]);
+  assertEquals(
+    [reasons[0], violations.map(({ check }) => check)],
+    [REASON, [
+      "unhandled",
+      "echo",
+    ]],
+  );
   assertEquals(log.filter(({ level }) => level !== "info"), [{
     atMs: 500,
     node: "n1",

@@ -12,16 +12,14 @@ Deno.test("snapshots follow a request from its sending to its timeout", async ()
   });
   const sent = simulation.snapshot();
   assertEquals(sent.next, { atMs: 300, kind: "message", message: 4, copy: 0 });
-  assertEquals(sent.clients, [{ id: "c1" }, {
-    id: "c2",
-    asks: simulation.history[0]!,
-  }]);
-  assertEquals([
-    sent.ready,
-    sent.over,
-    sent.counts.messages,
-    sent.nodes[0]?.ready,
-  ], [true, false, 5, true]);
+  assertEquals(sent.clients, [
+    { id: "c1" },
+    { id: "c2", asks: simulation.history[0]! },
+  ]);
+  assertEquals(
+    [sent.ready, sent.over, sent.counts.messages, sent.nodes[0]?.ready],
+    [true, false, 5, true],
+  );
   assertEquals(sent.services.toSorted(), [
     "lin-kv",
     "lin-tso",

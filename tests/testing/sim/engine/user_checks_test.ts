@@ -15,9 +15,10 @@ Deno.test("user checks: get a new map only when the running nodes have changed",
     }],
     faults: [{ kind: "crash", node: "n0", at: 1000, until: 9000 }],
   }).run();
-  assertEquals([...maps].map((nodes) => [...nodes.keys()]), [["n0", "n1"], [
-    "n1",
-  ]]);
+  assertEquals([...maps].map((nodes) => [...nodes.keys()]), [
+    ["n0", "n1"],
+    ["n1"],
+  ]);
 });
 
 Deno.test("user checks: a problem during the run ends it without checking the history", async () => {

@@ -68,8 +68,8 @@ Deno.test("a replica shows only the last entries of its log", async () => {
   const { simulation, shown } = start({ nodes: 1, operations: 30, workload });
   await simulation.runUntil({ atMs: 1000 });
   const { entries, lastIndex } = shown(0)!;
-  assertEquals([entries.length, entries.at(-1)?.index], [
-    MAX_SNAPSHOT_ENTRIES,
-    lastIndex,
-  ]);
+  assertEquals(
+    [entries.length, entries.at(-1)?.index],
+    [MAX_SNAPSHOT_ENTRIES, lastIndex],
+  );
 });

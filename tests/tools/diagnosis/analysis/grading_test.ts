@@ -58,9 +58,12 @@ Deno.test("limits: fewer requests or a longer recovery inflate the messages per 
     summarize({ messagesBetweenNodes }, changed).inflated !== undefined;
   const { timeLimitMs, rate, recoveryMs } = options;
   assertEquals(
-    [{}, { timeLimitMs: timeLimitMs - 1 }, { rate: rate - 1 }, {
-      recoveryMs: recoveryMs + 1,
-    }].map((changed) => isInflated(changed)),
+    [
+      {},
+      { timeLimitMs: timeLimitMs - 1 },
+      { rate: rate - 1 },
+      { recoveryMs: recoveryMs + 1 },
+    ].map((changed) => isInflated(changed)),
     [false, true, true, true],
   );
   assertEquals(isInflated({ rate: 1 }, 29), false);
@@ -90,15 +93,14 @@ Deno.test("lag: latencies tolerate less of it than counts do", () => {
     longestMs: number,
     outcome: TestResult["outcome"] = "valid",
   ) => summarize({ lag: { share, longestMs }, outcome }).late !== undefined;
-  assertEquals([isLate(0.03, 60), isLate(0.031, 0), isLate(0, 61)], [
-    false,
-    true,
-    true,
-  ]);
-  assertEquals([isLate(0.1, 9999, "invalid"), isLate(0.11, 0, "invalid")], [
-    false,
-    true,
-  ]);
+  assertEquals(
+    [isLate(0.03, 60), isLate(0.031, 0), isLate(0, 61)],
+    [false, true, true],
+  );
+  assertEquals(
+    [isLate(0.1, 9999, "invalid"), isLate(0.11, 0, "invalid")],
+    [false, true],
+  );
   const lag = { share: 1, longestMs: 0 };
   assertEquals(summarize({ lag }).late, {
     ...lag,
@@ -106,10 +108,13 @@ Deno.test("lag: latencies tolerate less of it than counts do", () => {
     planned: 2000,
     wasFree: false,
   });
-  assertEquals([
-    summarize({ lag, isShort: true }).late,
-    summarize({ lag, stoppedEarly: true }).late,
-  ], [undefined, undefined]);
+  assertEquals(
+    [
+      summarize({ lag, isShort: true }).late,
+      summarize({ lag, stoppedEarly: true }).late,
+    ],
+    [undefined, undefined],
+  );
 });
 
 Deno.test("figures: operations are counted by status, and only successes have a latency", () => {
@@ -144,14 +149,17 @@ Deno.test("ending: the weaker pass is the later one, unless the earlier has a mo
   };
   const major = [{ kind: "unconfirmed" } as const];
   const minor = [{ kind: "few-seeds" } as const];
-  assertEquals([prefersEarlier(major, minor), prefersEarlier(minor, [])], [
-    true,
-    true,
-  ]);
-  assertEquals([
-    prefersEarlier(minor, major),
-    prefersEarlier(minor, minor),
-    prefersEarlier([], []),
-  ], [false, false, false]);
+  assertEquals(
+    [prefersEarlier(major, minor), prefersEarlier(minor, [])],
+    [true, true],
+  );
+  assertEquals(
+    [
+      prefersEarlier(minor, major),
+      prefersEarlier(minor, minor),
+      prefersEarlier([], []),
+    ],
+    [false, false, false],
+  );
   assertEquals(checkEnding("invalid", {}, major), plainEnding("invalid"));
 });

@@ -83,10 +83,10 @@ Deno.test("a limit that Gyre's own delays can explain gives no verdict", async (
 
 Deno.test("a miss fails if Gyre was on time, or if it is clear on a free machine", async () => {
   const narrow = await play(ticker(270, 130));
-  assertEquals([narrow(true).grade, narrow(false).grade], [
-    "invalid",
-    "invalid",
-  ]);
+  assertEquals(
+    [narrow(true).grade, narrow(false).grade],
+    ["invalid", "invalid"],
+  );
   const flood = await play(ticker(270, 300), BUSY);
   assertEquals([flood(true).grade, flood(false).grade], ["invalid", "unknown"]);
   assertStringIncludes(flood(true).text, "too many");

@@ -65,10 +65,12 @@ Deno.test("problems: the silent node is that of the first problem", () => {
       ),
     );
   assertEquals(
-    [{}, { operations: [1] }, { kind: "no-final-read" }, {
-      kind: "no-set-up",
-      nodes: ["n3"],
-    }].map((facts) => silentWith(facts as Partial<Finding>)),
+    [
+      {},
+      { operations: [1] },
+      { kind: "no-final-read" },
+      { kind: "no-set-up", nodes: ["n3"] },
+    ].map((facts) => silentWith(facts as Partial<Finding>)),
     [undefined, "n1", "n2", "n3"],
   );
 });
@@ -112,21 +114,24 @@ Deno.test("problems: a dead thread is suspect only in a failed run of a search w
       }),
     );
   assertEquals(deadWith({}), threadError);
-  assertEquals([
-    deadWith({ isShort: false }),
-    deadWith({ outcome: "unknown" }),
-    deadWith({ rejections: [rejection()] }),
-  ], [undefined, undefined, undefined]);
+  assertEquals(
+    [
+      deadWith({ isShort: false }),
+      deadWith({ outcome: "unknown" }),
+      deadWith({ rejections: [rejection()] }),
+    ],
+    [undefined, undefined, undefined],
+  );
 });
 
 Deno.test("problems: an exit that Gyre has caused is not the node's error", () => {
   const errorWith = (changes: Partial<TestResult>) =>
     findOwnError(resultOf(undefined, { ...crashed("boom"), ...changes }));
   assertEquals(errorWith({}), { text: "boom", isCrash: true });
-  assertEquals([
-    errorWith({ looping: "n0" }),
-    errorWith({ outcome: "unknown" }),
-  ], [undefined, undefined]);
+  assertEquals(
+    [errorWith({ looping: "n0" }), errorWith({ outcome: "unknown" })],
+    [undefined, undefined],
+  );
 });
 
 Deno.test("stuck: a single unanswered request counts only if it is final, or a thread waits for a lock", () => {
@@ -222,11 +227,14 @@ Deno.test("stuck: the stacks of a loop say most, and then those of a wait", () =
   const firstWith = (changes: Partial<TestResult>) =>
     findTellingStacks(resultOf(undefined, { stacks, ...changes }))?.node;
   const rejections = [rejection()];
-  assertEquals([
-    firstWith({}),
-    firstWith({ rejections }),
-    firstWith({ rejections, looping: "n2" }),
-  ], ["n1", undefined, "n2"]);
+  assertEquals(
+    [
+      firstWith({}),
+      firstWith({ rejections }),
+      firstWith({ rejections, looping: "n2" }),
+    ],
+    ["n1", undefined, "n2"],
+  );
 });
 
 function silencesWith(timesByNode: number[][]) {
@@ -267,19 +275,21 @@ Deno.test("remedies: error 20 needs an empty start after a read, and a new key a
   const refused = (type: string): Script => (run) =>
     run.call("n0", "lin-kv", { type }, errorBody(20));
   const crash = crashed("KeyDoesNotExist");
-  assertEquals([
-    remedyIn(refused("read"), crash),
-    remedyIn(refused("cas"), crash),
-  ], ["start-empty", "create-key"]);
-  assertEquals([
-    remedyIn(refused("read"), crashed("boom")),
-    remedyIn(() => {}, crash),
-  ], [undefined, undefined]);
+  assertEquals(
+    [remedyIn(refused("read"), crash), remedyIn(refused("cas"), crash)],
+    ["start-empty", "create-key"],
+  );
+  assertEquals(
+    [remedyIn(refused("read"), crashed("boom")), remedyIn(() => {}, crash)],
+    [undefined, undefined],
+  );
   const passedOn = (f: string) =>
     remedyIn(
       (run) =>
-        run.operation({ f, code: 20, status: "fail" }, () =>
-          refused("read")(run)),
+        run.operation(
+          { f, code: 20, status: "fail" },
+          () => refused("read")(run),
+        ),
       { findings: [finding()] },
     );
   assertEquals(["add", "cas", "write"].map(passedOn), [
@@ -295,11 +305,10 @@ Deno.test("remedies: an unhandled reply lacks an id in either the request or the
       for (const msg_id of requestIds) run.send("n0", peer, { msg_id });
       run.send(peer, "n0", { type: "tell_ok", in_reply_to });
     }, crashed('No handler for {"type": "tell_ok"}'));
-  assertEquals([after([undefined]), after([0], 0), after([1])], [
-    "handle-reply",
-    "handle-reply",
-    "add-in-reply-to",
-  ]);
+  assertEquals(
+    [after([undefined]), after([0], 0), after([1])],
+    ["handle-reply", "handle-reply", "add-in-reply-to"],
+  );
   for (
     const unclear of [
       after([1, undefined]),

@@ -201,11 +201,10 @@ const gossip = (everyMs: number): FakeProgram => (node) => {
 };
 
 Deno.test("the limit on messages applies unless the options inflate its figure", () => {
-  const steps = [{ f: "add", value: 1 }, {
-    f: "read",
-    result: [1],
-    final: true,
-  }];
+  const steps = [
+    { f: "add", value: 1 },
+    { f: "read", result: [1], final: true },
+  ];
   const runWith = (flags: string, messagesBetweenNodes = 100) =>
     testOn(["3e", "--node-count", "1", ...flags.split(" ")], steps, {
       messagesBetweenNodes,

@@ -28,16 +28,20 @@ function broadcast(
 ) {
   const at = (ms: number) => ({ invokedAt: ms, completedAt: ms + 1 });
   const last = { f: "read", result: [0], final: true, ...at(5000) };
-  return testOn([...line.split(" "), "--node-count", "2"], [
-    { f: "add", value: 0 },
-    { f: "read", result: [], node: "n1", ...at(1 + latencyMs) },
-    last,
-    { ...last, node: "n1" },
-  ], {
-    messagesBetweenNodes: messages,
-    messageCount: messages + 8,
-    lag: { share: 0, longestMs },
-  });
+  return testOn(
+    [...line.split(" "), "--node-count", "2"],
+    [
+      { f: "add", value: 0 },
+      { f: "read", result: [], node: "n1", ...at(1 + latencyMs) },
+      last,
+      { ...last, node: "n1" },
+    ],
+    {
+      messagesBetweenNodes: messages,
+      messageCount: messages + 8,
+      lag: { share: 0, longestMs },
+    },
+  );
 }
 
 Deno.test("percentiles are Jepsen's: values of the list, rounded up", () => {

@@ -62,11 +62,10 @@ const CASES: Record<string, [Check, Step[], string | undefined]> = {
     [send(7, 1), send(8, 0)],
     "rising offsets; 0: offset 1; 1: offset 0",
   ],
-  "a commit is forgotten": [checkLogs, [{ f: "commit", value: { k: 3 } }, {
-    f: "committed",
-    value: ["k"],
-    result: { k: 0 },
-  }], "3 or more; 1: 0"],
+  "a commit is forgotten": [checkLogs, [
+    { f: "commit", value: { k: 3 } },
+    { f: "committed", value: ["k"], result: { k: 0 } },
+  ], "3 or more; 1: 0"],
   "a set repeats a value": [
     checkSet,
     [add(1), read([1, 1])],

@@ -69,10 +69,10 @@ Deno.test("logs: only a negative offset of a send is contrasted as malformed", (
     "an offset of 0 or more",
     "offset -1",
   ]);
-  assertEquals([
-    partsIn([send(7, 0)], facts),
-    partsIn([{ f: "poll", result: -1 }], facts),
-  ], [undefined, undefined]);
+  assertEquals(
+    [partsIn([send(7, 0)], facts), partsIn([{ f: "poll", result: -1 }], facts)],
+    [undefined, undefined],
+  );
 });
 
 Deno.test("logs: two sends share an offset, and one poll may repeat a message", () => {
@@ -183,12 +183,15 @@ Deno.test("counters: a sum at either end of the range is not in a gap", () => {
   const expectedFor = (...values: number[]) =>
     contrastIn([{ f: "read" }], { check: "counter", kind: "wrong-sum", values })
       ?.expected;
-  assertEquals([
-    expectedFor(0, 1, 5),
-    expectedFor(1, 1, 5),
-    expectedFor(5, 1, 5),
-    expectedFor(0, 5, 5),
-  ], ["1 to 5", "1 to 5", "1 to 5", "5"]);
+  assertEquals(
+    [
+      expectedFor(0, 1, 5),
+      expectedFor(1, 1, 5),
+      expectedFor(5, 1, 5),
+      expectedFor(0, 5, 5),
+    ],
+    ["1 to 5", "1 to 5", "1 to 5", "5"],
+  );
 });
 
 Deno.test("a request without success expected its reply, unless an error may be a register's result", () => {

@@ -48,10 +48,10 @@ Deno.test("errors: one of the repeat, or of a run without a clock, has no time",
     ...note,
     kind: "repeat-error",
   }]);
-  assertEquals([ofRepeat(), ofRepeat(withError(), { uncaught: ERROR })], [
-    [],
-    [],
-  ]);
+  assertEquals(
+    [ofRepeat(), ofRepeat(withError(), { uncaught: ERROR })],
+    [[], []],
+  );
   assertEquals(threadErrorNotes(withError(), { hasClock: false }), [{
     ...note,
     kind: "thread-error",
@@ -91,13 +91,16 @@ Deno.test("locks: the line that took a forgotten lock is marked", () => {
     { lines: { unreleased } } as never,
   );
   const { line, kind, label, text, brief } = mark!;
-  assertEquals([{ line, kind, label, text, brief }, others], [{
-    line: 7,
-    kind: "unreleased-lock",
-    label: "Locked here",
-    text: "n1 never released this lock",
-    brief: "Took a lock that was never released",
-  }, []]);
+  assertEquals(
+    [{ line, kind, label, text, brief }, others],
+    [{
+      line: 7,
+      kind: "unreleased-lock",
+      label: "Locked here",
+      text: "n1 never released this lock",
+      brief: "Took a lock that was never released",
+    }, []],
+  );
   assertEquals(FORGOTTEN_LOCK.places!({} as never), []);
 });
 

@@ -104,13 +104,12 @@ Deno.test("missing entry: a KeyError needs an RPC of the exercise that is old, o
     return remedyMissingEntry(resultOf(script, { threadError }));
   };
   const advice = { kind: "skip-removed", msgId: 17 };
-  assertEquals([remedy(3100, []), remedy(1300, [1100, 1200])], [
-    advice,
-    advice,
-  ]);
-  assertEquals([
-    remedy(2900, [1100]),
-    remedy(1150, [1100, 1200]),
-    remedy(3100, [], "add"),
-  ], [undefined, undefined, undefined]);
+  assertEquals(
+    [remedy(3100, []), remedy(1300, [1100, 1200])],
+    [advice, advice],
+  );
+  assertEquals(
+    [remedy(2900, [1100]), remedy(1150, [1100, 1200]), remedy(3100, [], "add")],
+    [undefined, undefined, undefined],
+  );
 });

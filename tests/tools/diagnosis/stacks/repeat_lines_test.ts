@@ -201,12 +201,12 @@ Deno.test("repeat: the caveat depends on whether the run or the repeat has any l
     caveatOf({}),
     "No lines of your code: a second run showed no handler or sender of these messages.",
   );
-  assertEquals([caveatOf({ lack }, places), caveatOf({}, places)], [
-    `No further lines: ${reason}.`,
-    undefined,
-  ]);
-  assertEquals([
-    caveatOf({ lack, sent: [sent()] }),
-    caveatOf({ sent: [sent()] }),
-  ], [`Not checked for code that never ran: ${reason}.`, undefined]);
+  assertEquals(
+    [caveatOf({ lack }, places), caveatOf({}, places)],
+    [`No further lines: ${reason}.`, undefined],
+  );
+  assertEquals(
+    [caveatOf({ lack, sent: [sent()] }), caveatOf({ sent: [sent()] })],
+    [`Not checked for code that never ran: ${reason}.`, undefined],
+  );
 });

@@ -47,10 +47,10 @@ const switchAt = (frames: object[], waits = [{ fromMs: 1, untilMs: 2 }]) => ({
 });
 const race = (node: string, facts: Partial<Race> = {}): Race => ({
   node,
-  accesses: [{ isWrite: true, frame: frame(1) }, {
-    isWrite: false,
-    frame: frame(2),
-  }],
+  accesses: [
+    { isWrite: true, frame: frame(1) },
+    { isWrite: false, frame: frame(2) },
+  ],
   ...facts,
 });
 
@@ -181,11 +181,10 @@ Deno.test("data race: the logs are named once, after the last race of this seed"
 Deno.test("data race: beside another failure, only the first is marked, and none is blamed", () => {
   const { notes, places } = storyWith({ races: [race("n0"), race("n1")] });
   const note = notes.at(-1);
-  assertEquals([note?.label, note?.evidence, note?.list?.length], [
-    "Also",
-    [],
-    7,
-  ]);
+  assertEquals(
+    [note?.label, note?.evidence, note?.list?.length],
+    ["Also", [], 7],
+  );
   assertEquals(
     note?.text,
     "Gyre found 2 data races, which may be separate bugs. For example, n0 has a data race at main.go:1 and main.go:2. Fix: hold the same mutex at both accesses.",
@@ -198,11 +197,14 @@ Deno.test("data race: beside another failure, only the first is marked, and none
 
 Deno.test("data race: a single one needs no count, and shows its accesses only if a line is unknown", () => {
   const { text, evidence, list } = separateRacesNote([race("n0")]);
-  assertEquals([text, evidence, list], [
-    "n0 has a data race at main.go:1 and main.go:2, which may be a separate bug. Fix: hold the same mutex at both accesses.",
-    [],
-    undefined,
-  ]);
+  assertEquals(
+    [text, evidence, list],
+    [
+      "n0 has a data race at main.go:1 and main.go:2, which may be a separate bug. Fix: hold the same mutex at both accesses.",
+      [],
+      undefined,
+    ],
+  );
   const accesses = [
     { isWrite: true, frame: frame(6) },
     { isWrite: false, frame: undefined },
@@ -218,10 +220,10 @@ Deno.test("data race: as the failure, the first four are marked, and the others 
       races: Array(count).fill(race("n0")),
     }).notes;
   const [cause, fix, rest] = notesOf(5);
-  assertEquals([cause?.evidence, fix?.text], [
-    [],
-    "hold the same mutex at both accesses.",
-  ]);
+  assertEquals(
+    [cause?.evidence, fix?.text],
+    [[], "hold the same mutex at both accesses."],
+  );
   assertEquals(rest, {
     kind: "data-race",
     text: "Gyre found 1 more data race.",
@@ -283,10 +285,10 @@ Deno.test("data race: as the problem itself, it is the cause, and shows the lock
 Deno.test("data race: a crash of the runtime's own check rules out a replay", () => {
   const isRace = (text: string) =>
     examined(resultOf(echo, crashed(text))).blame?.isRace;
-  assertEquals([isRace("fatal error: concurrent map writes"), isRace("boom")], [
-    true,
-    undefined,
-  ]);
+  assertEquals(
+    [isRace("fatal error: concurrent map writes"), isRace("boom")],
+    [true, undefined],
+  );
 });
 
 Deno.test("errors: an uncaught error has its time, unless it came during the set-up", () => {
@@ -397,10 +399,13 @@ Deno.test("hang: the hint says whether a node's last requests hang, or only earl
   // A fault is an excuse, unless a thread still waits for a lock after the final reads.
   const causedFaults = [crashFault("n0", 0, 1)];
   const stacks = [lockedStacks("n0")];
-  assertEquals([
-    headingAfter(".?F", { causedFaults }),
-    headingAfter(".?", { causedFaults, stacks }),
-  ], [undefined, undefined]);
+  assertEquals(
+    [
+      headingAfter(".?F", { causedFaults }),
+      headingAfter(".?", { causedFaults, stacks }),
+    ],
+    [undefined, undefined],
+  );
   assertEquals(headingAfter(".?F", { causedFaults, stacks }), last);
 });
 
@@ -430,11 +435,14 @@ Deno.test("data race: it rules out a replay only if failed operations overlap in
       ?.isRace;
   };
   assertEquals(isRace(overlap("n0")), true);
-  assertEquals([
-    isRace(overlap("n1")),
-    isRace(overlap("n0"), "n1"),
-    isRace((run) => [echo(run), echo(run)]),
-  ], [undefined, undefined, undefined]);
+  assertEquals(
+    [
+      isRace(overlap("n1")),
+      isRace(overlap("n0"), "n1"),
+      isRace((run) => [echo(run), echo(run)]),
+    ],
+    [undefined, undefined, undefined],
+  );
 });
 
 Deno.test("errors: a crash is marked, or else a caveat says that it has no lines", () => {

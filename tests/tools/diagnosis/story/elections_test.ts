@@ -188,10 +188,14 @@ Deno.test("a kill with an immediate restart is one row", () => {
 });
 
 Deno.test("many leaders share a row that names each of them", () => {
-  const leaders = ledBy(["n0", 500], ["n1", 2000], ["n2", 3000], ["n0", 4000], [
-    "n2",
-    5000,
-  ], ["n1", 6000]);
+  const leaders = ledBy(
+    ["n0", 500],
+    ["n1", 2000],
+    ["n2", 3000],
+    ["n0", 4000],
+    ["n2", 5000],
+    ["n1", 6000],
+  );
   const rows = timelineOf(lostWrite(() => {}, leaders));
   assertEquals(rows.filter((row) => row.includes("leader")), [
     "n0 becomes the leader",

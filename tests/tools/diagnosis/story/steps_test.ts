@@ -41,15 +41,18 @@ Deno.test("steps: a fault without an end has its planned one, and one without a 
   const { scripted: _, ...unscripted } = endless;
   const [step, ...others] = stepsOf({ causedFaults: [endless, unscripted] });
   const text = "until 0.005 s, crash: node n1";
-  assertEquals([step, others], [{
-    atMs: 2,
-    order: -1,
-    text,
-    node: "n1",
-    keys: { exact: text, anyValue: "crash: node n1", anyNode: "crash" },
-    maxUnfolded: 3,
-    weight: Weight.related,
-  }, []]);
+  assertEquals(
+    [step, others],
+    [{
+      atMs: 2,
+      order: -1,
+      text,
+      node: "n1",
+      keys: { exact: text, anyValue: "crash: node n1", anyNode: "crash" },
+      maxUnfolded: 3,
+      weight: Weight.related,
+    }, []],
+  );
 });
 
 Deno.test("steps: each wait of a thread is one, and a rejection only if it has a time", () => {
@@ -94,12 +97,10 @@ Deno.test("steps: a loss or an error is unusual, and a message's keys leave out 
     Weight.unusual,
   ]);
   const [{ keys, text, node, dest }] = steps as [typeof steps[0]];
-  assertEquals([node, dest, keys.exact, keys.anyValue], [
-    "n0",
-    "n1",
-    text,
-    `n0 n1 ${keys.anyNode}`,
-  ]);
+  assertEquals(
+    [node, dest, keys.exact, keys.anyValue],
+    ["n0", "n1", text, `n0 n1 ${keys.anyNode}`],
+  );
   assertEquals(/value|n0/.test(keys.anyNode), false);
   assertEquals(new Set(steps.map(({ keys }) => keys.anyNode)).size, 3);
 });
@@ -114,11 +115,11 @@ Deno.test("steps: final and probing operations are routine, and say so", () => {
     steps.map((
       { text, weight, maxUnfolded },
     ) => [text.split("operation")[0], weight, maxUnfolded]),
-    [["", Weight.unusual, 3], ["final ", Weight.plain, 1], [
-      "probing ",
-      Weight.plain,
-      1,
-    ]],
+    [
+      ["", Weight.unusual, 3],
+      ["final ", Weight.plain, 1],
+      ["probing ", Weight.plain, 1],
+    ],
   );
 });
 

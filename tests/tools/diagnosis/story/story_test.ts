@@ -120,31 +120,30 @@ Deno.test("story: a search has its own headline, and the whole run only below a 
   const titled = storyIn(resultOf(echo, failed), {
     search: { ...search, title: "Shrunk" },
   });
-  assertEquals([
-    titled.headline.row,
-    titled.opening,
-    titled.isComplete,
-    titled.extras[0],
-  ], ["Seed 1 fails: wrong.", ["a"], false, "The whole run:"]);
+  assertEquals(
+    [titled.headline.row, titled.opening, titled.isComplete, titled.extras[0]],
+    ["Seed 1 fails: wrong.", ["a"], false, "The whole run:"],
+  );
   const passed = storyIn(resultOf(echo), { search });
-  assertEquals([
-    passed.headline.line,
-    passed.isComplete,
-    passed.extras,
-    passed.unchecked,
-  ], ["Seed 1 fails", true, [], ["other seeds (use --seeds)"]]);
+  assertEquals(
+    [passed.headline.line, passed.isComplete, passed.extras, passed.unchecked],
+    ["Seed 1 fails", true, [], ["other seeds (use --seeds)"]],
+  );
 });
 
 Deno.test("story: the heading of a crash leaves out its error", () => {
   const { line, row, heading, word, error } =
     storyIn(resultOf(echo, crashed("boom"))).headline;
-  assertEquals([line, row, heading, word, error], [
-    "Failed: n0 crashed: boom",
-    "failed: n0 crashed: boom",
-    "n0 crashed.",
-    "failed",
-    "boom",
-  ]);
+  assertEquals(
+    [line, row, heading, word, error],
+    [
+      "Failed: n0 crashed: boom",
+      "failed: n0 crashed: boom",
+      "n0 crashed.",
+      "failed",
+      "boom",
+    ],
+  );
 });
 
 Deno.test("story: the program's variables are not stored", () => {

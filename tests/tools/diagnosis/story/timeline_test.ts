@@ -129,12 +129,15 @@ Deno.test("periods: a partition counts during a message between shown nodes, or 
     cut,
   ]);
   assertEquals([dropsWith(8, cut), dropsWith(11, cut, LOST)], [[cut], [cut]]);
-  assertEquals([
-    dropsWith(10, { n2: ["n0"] }),
-    dropsWith(11, cut),
-    dropsWith(7, cut, LOST),
-    dropsWith(11, { n0: ["n1"] }, LOST),
-  ], [[], [], [], []]);
+  assertEquals(
+    [
+      dropsWith(10, { n2: ["n0"] }),
+      dropsWith(11, cut),
+      dropsWith(7, cut, LOST),
+      dropsWith(11, { n0: ["n1"] }, LOST),
+    ],
+    [[], [], [], []],
+  );
 });
 
 Deno.test("periods: a partition is counted only if the nodes send each other messages", () => {
@@ -147,10 +150,10 @@ Deno.test("periods: a partition is counted only if the nodes send each other mes
     periodsAmong((run) => run.at(10).send("n0", dest), [partition]).map((
       { text },
     ) => text);
-  assertEquals([textsWith("n1"), textsWith("lin-kv")], [
-    ["1 fault not shown"],
-    [],
-  ]);
+  assertEquals(
+    [textsWith("n1"), textsWith("lin-kv")],
+    [["1 fault not shown"], []],
+  );
 });
 
 function asidesWith(logs: LogLine[], isShort = false): string[] {
@@ -238,10 +241,13 @@ Deno.test("whole run: plain steps are dropped before losses and errors", () => {
     run.reply(run.ask("n0", "n1"), errorBody(11), LOST);
   };
   const lines = timeline(script, [], 2, { messageCount: 10 });
-  assertEquals([lines[0], lines[2]], [
-    "0.000 s n0 sent tell to n1, lost (partition)",
-    "Left out: 7 other lines.",
-  ]);
+  assertEquals(
+    [lines[0], lines[2]],
+    [
+      "0.000 s n0 sent tell to n1, lost (partition)",
+      "Left out: 7 other lines.",
+    ],
+  );
   assertStringIncludes(lines[1] ?? "", "n0 sent tell to n1, lost reply: error");
 });
 
@@ -263,11 +269,14 @@ Deno.test("whole run: a burst of log lines is cut after eight", () => {
       [..."abcdefghij"].map((text, i) => log(1, text, facts(i))),
     ).filter((line) => line.includes("logged")).length;
   assertEquals(countWith((i) => ({ atMs: 1 + i * 0.4 })), 8);
-  assertEquals([
-    countWith((i) => ({ atMs: 1 + i * 0.5 })),
-    countWith((sent) => ({ sent })),
-    countWith((i) => ({ node: `n${i}` })),
-  ], [10, 10, 10]);
+  assertEquals(
+    [
+      countWith((i) => ({ atMs: 1 + i * 0.5 })),
+      countWith((sent) => ({ sent })),
+      countWith((i) => ({ node: `n${i}` })),
+    ],
+    [10, 10, 10],
+  );
 });
 
 Deno.test("whole run: the nodes' similar lines from the set-up are folded", () => {
@@ -349,10 +358,10 @@ Deno.test("unchecked: a pass names the conditions that it never had", () => {
     "partitions, as this run had none",
   ]);
   assertEquals(
-    conditions(["n0", "n1"], [{ ...crash, kind: "kill" }, {
-      ...crash,
-      kind: "partition",
-    }]),
+    conditions(
+      ["n0", "n1"],
+      [{ ...crash, kind: "kill" }, { ...crash, kind: "partition" }],
+    ),
     [],
   );
 });
@@ -368,10 +377,13 @@ Deno.test("periods: any other fault has its own description and end", () => {
     (run) => [run.at(10).send("n0", "n1"), run.at(11).send("n0", "n1")],
     [PAUSE],
   );
-  assertEquals([period?.node, period?.end], ["n1", {
-    atMs: 12,
-    text: "the pause ends",
-  }]);
+  assertEquals(
+    [period?.node, period?.end],
+    ["n1", {
+      atMs: 12,
+      text: "the pause ends",
+    }],
+  );
 });
 
 Deno.test("whole run: a pause is dropped before a crash", () => {

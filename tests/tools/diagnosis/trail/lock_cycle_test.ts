@@ -91,11 +91,10 @@ Deno.test("lock cycle: on one node, the holders are known only if the program ha
       begin(run, "n0", 2, 1);
       cross(run, "n0");
     });
-  assertEquals([afterLocking(8, 7), afterLocking(7, 8), afterLocking(8)], [
-    true,
-    false,
-    false,
-  ]);
+  assertEquals(
+    [afterLocking(8, 7), afterLocking(7, 8), afterLocking(8)],
+    [true, false, false],
+  );
 });
 
 Deno.test("lock cycle: a third transaction that may hold a lock rules it out", () => {

@@ -176,9 +176,8 @@ Deno.test("trail: a counter's first read above all additions so far is closer to
     );
     return excess && [excess.read.index, excess.most];
   };
-  assertEquals([excessIn(3), excessIn(2), excessIn(3, "mine")], [
-    [3, 2],
-    undefined,
-    undefined,
-  ]);
+  assertEquals(
+    [excessIn(3), excessIn(2), excessIn(3, "mine")],
+    [[3, 2], undefined, undefined],
+  );
 });

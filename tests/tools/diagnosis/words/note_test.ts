@@ -35,10 +35,10 @@ Deno.test("notes: an error that another row already has is not repeated", () => 
     text: "it failed: boom",
     intro: "it failed",
   };
-  assertEquals([noteText(note), noteText(note, "3a")], [
-    "Seen: it failed: boom",
-    "Seen: it failed: the same as in 3a",
-  ]);
+  assertEquals(
+    [noteText(note), noteText(note, "3a")],
+    ["Seen: it failed: boom", "Seen: it failed: the same as in 3a"],
+  );
 });
 
 Deno.test("notes: hints and limits are told from other statements", () => {

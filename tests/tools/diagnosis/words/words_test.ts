@@ -109,11 +109,10 @@ Deno.test("problems: rejected output comes first, and hides the findings that re
   const { headline, details, others } = problemWords(
     resultOf(undefined, { findings, rejections }),
   );
-  assertEquals([headline, details, others], [
-    "n0 printed no JSON (2 times, in 2 nodes)",
-    ["oops"],
-    ["bad", "no read"],
-  ]);
+  assertEquals(
+    [headline, details, others],
+    ["n0 printed no JSON (2 times, in 2 nodes)", ["oops"], ["bad", "no read"]],
+  );
 });
 
 Deno.test("problems: an early end is mentioned below the problem", () => {
@@ -294,10 +293,10 @@ Deno.test("remarks: only a valid run of a challenge with limits is exempt from t
     });
   const text = "This run differs from the official challenge in --nemesis.";
   assertEquals(linesOf("3d"), [`${text} The limits don't apply with faults.`]);
-  assertEquals([linesOf("3b"), linesOf("3d", { verdict: "invalid" })], [
-    [text],
-    [text],
-  ]);
+  assertEquals(
+    [linesOf("3b"), linesOf("3d", { verdict: "invalid" })],
+    [[text], [text]],
+  );
 });
 
 Deno.test("remarks: the cost has the virtual time, and the size only requests that can be removed", () => {
@@ -311,10 +310,12 @@ Deno.test("remarks: the cost has the virtual time, and the size only requests th
   );
   assertEquals(
     requestCount(
-      historyOf([{ f: "a" }, { f: "a", final: true }, { f: "a", probe: true }, {
-        f: "a",
-        follows: 0,
-      }]),
+      historyOf([
+        { f: "a" },
+        { f: "a", final: true },
+        { f: "a", probe: true },
+        { f: "a", follows: 0 },
+      ]),
     ),
     1,
   );
@@ -337,9 +338,12 @@ Deno.test("threads: waits are sorted by place and counted, up to eight places", 
   const many = waitLines(
     lockedStacks("n0", { waits: upTo(10).map((i) => wait(i + 1, i > 0)) }),
   );
-  assertEquals([many[0], many.slice(9)], ["10 threads of n0 are blocked:", [
-    "  and at 2 other places",
-  ]]);
+  assertEquals(
+    [many[0], many.slice(9)],
+    ["10 threads of n0 are blocked:", [
+      "  and at 2 other places",
+    ]],
+  );
   assertEquals(
     waitLines(
       lockedStacks("n0", { waits: [wait(1, false)], isPartial: true }),

@@ -130,11 +130,10 @@ posixTest(
     ) {
       const { env, folder, ...built } = await build(target);
       assertEquals(built, { command, text, overlay: {} });
-      assertEquals([env["GOOS"], env["GOARCH"], env["GOTMPDIR"]], [
-        "os",
-        "arch",
-        folder,
-      ]);
+      assertEquals(
+        [env["GOOS"], env["GOARCH"], env["GOTMPDIR"]],
+        ["os", "arch", folder],
+      );
     }
   },
 );
@@ -230,11 +229,14 @@ posixTest(
     const isOff = async (GOMOD: string) =>
       (await build("plain", { settings: { GOMOD, GOWORK: "/go.work" } }))
         .env["GOWORK"] === "off";
-    assertEquals([
-      await isOff("/m/go.mod"),
-      await isOff("/listed/go.mod"),
-      await isOff(""),
-    ], [true, false, false]);
+    assertEquals(
+      [
+        await isOff("/m/go.mod"),
+        await isOff("/listed/go.mod"),
+        await isOff(""),
+      ],
+      [true, false, false],
+    );
   },
 );
 
@@ -244,13 +246,16 @@ posixTest(
     const added = async (target: Target, options: Options) =>
       Object.values((await build(target, options)).overlay).join();
     const countsLines = true;
-    assertEquals([
-      await added("plain", { countsLines }),
-      await added("observed", {}),
-      await added("observed", { countsLines }),
-      await added("observed", { countsLines, failsWith: /^record$/m }),
-      await added("observed", { countsLines, failsWith: /^count$/m }),
-    ], ["count", "record", "count,record", "count", "record"]);
+    assertEquals(
+      [
+        await added("plain", { countsLines }),
+        await added("observed", {}),
+        await added("observed", { countsLines }),
+        await added("observed", { countsLines, failsWith: /^record$/m }),
+        await added("observed", { countsLines, failsWith: /^count$/m }),
+      ],
+      ["count", "record", "count,record", "count", "record"],
+    );
     assertEquals(
       (await build("race", { countsLines, failsWith: /^count$/m })).text,
       "go build -race",
@@ -277,11 +282,10 @@ posixTest(
       text,
       "GOOS=wasip1 GOARCH=wasm go build and switches at locks",
     );
-    assertEquals([env["GOOS"], env["GOARCH"], overlay["switch.go"]], [
-      "wasip1",
-      "wasm",
-      "switch",
-    ]);
+    assertEquals(
+      [env["GOOS"], env["GOARCH"], overlay["switch.go"]],
+      ["wasip1", "wasm", "switch"],
+    );
     assertEquals(overlay["debug.go"], "func NumCPU() { return 4;\n}\n");
     const program = "\0os.Pipe\0";
     const { output } = await assertRejects(
@@ -300,10 +304,10 @@ posixTest(
     const { command, env } = await build("wasm", {
       settings: { GOROOT, GOMODCACHE: join(GOROOT, "..") },
     });
-    assertEquals([command, env["GOTOOLCHAIN"]], [
-      `${env["GOROOT"]}/bin/go build OUT .`,
-      "local",
-    ]);
+    assertEquals(
+      [command, env["GOTOOLCHAIN"]],
+      [`${env["GOROOT"]}/bin/go build OUT .`, "local"],
+    );
     assertEquals(Deno.readLinkSync(env["GOROOT"]!), GOROOT);
     assertEquals(replaceableRoot(GOROOT, GOROOT.slice(0, -1)), GOROOT);
     assert(libraryFiles(GOROOT).has(join(GOROOT, "src/runtime/gyre.go")));
@@ -333,10 +337,10 @@ posixTest(
             ? below.map((name) => join(folder, name))
             : listed.split(" ")).join("\n")),
       });
-    assertEquals(await inputs("a.go b.go lib.go", "a.go"), [[
-      "./a.go",
-      "./lib.go",
-    ], ["./a.go"]]);
+    assertEquals(await inputs("a.go b.go lib.go", "a.go"), [
+      ["./a.go", "./lib.go"],
+      ["./a.go"],
+    ]);
     assertEquals(await inputs("a.go lib.go", "a.go"), [["."]]);
     assertEquals(await inputs("a.go lib.go", "b.go"), [["./b.go"]]);
     assertEquals(await inputs("a.go lib.go", undefined, [], false), [[

@@ -41,22 +41,24 @@ function program(
 
 Deno.test("Go: a stripped program lists its functions, if its table has a known format", () => {
   const stripped = (magic: string, code: number) =>
-    elfWith([".text", 500, longs()], [
-      ".gopclntab",
-      0,
-      layOut(140, {
-        0: hex(magic),
-        8: longs(2, 0, code, 72),
-        64: longs(80),
-        72: "a\0b\0",
-        80: ints(0, 24, 16, 32, 48, 0, 0, 0, 16, 2),
-      }),
-    ]);
-  assertEquals(functionsOf(stripped("f1ffffff", 100)), [{
-    name: "a",
-    start: 100,
-    end: 116,
-  }, { name: "b", start: 116, end: 148 }]);
+    elfWith(
+      [".text", 500, longs()],
+      [
+        ".gopclntab",
+        0,
+        layOut(140, {
+          0: hex(magic),
+          8: longs(2, 0, code, 72),
+          64: longs(80),
+          72: "a\0b\0",
+          80: ints(0, 24, 16, 32, 48, 0, 0, 0, 16, 2),
+        }),
+      ],
+    );
+  assertEquals(functionsOf(stripped("f1ffffff", 100)), [
+    { name: "a", start: 100, end: 116 },
+    { name: "b", start: 116, end: 148 },
+  ]);
   assertEquals(functionsOf(stripped("f0ffffff", 0))[0]!.start, 500);
   assertEquals(functionsOf(stripped("faffffff", 100)), []);
   assertEquals(functionsOf(elfWith()), []);

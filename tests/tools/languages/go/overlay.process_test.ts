@@ -18,9 +18,12 @@ test("overlay: its files exist only during the build, even if that fails", async
       return Promise.reject(flag);
     },
   ).catch((flag) => flag);
-  assertEquals([outcome, replaced], ["-overlay", {
-    "/a.go": "A",
-    "/b.go": "B",
-  }]);
+  assertEquals(
+    [outcome, replaced],
+    ["-overlay", {
+      "/a.go": "A",
+      "/b.go": "B",
+    }],
+  );
   assertEquals(existsSync(dirname(index)), false);
 });

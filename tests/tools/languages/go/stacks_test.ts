@@ -26,10 +26,10 @@ function goroutine(state: string, ...symbols: string[]) {
 Deno.test("Go: a frame is the user's unless its name and its file show a library", () => {
   const isOwn = (symbol: string, file: string) =>
     frameOf(symbol, file, 1).isOwn;
-  assertEquals([
-    isOwn("log.Add", "/p/log/a.go"),
-    isOwn("main.f", "/src/log/a.go"),
-  ], [true, true]);
+  assertEquals(
+    [isOwn("log.Add", "/p/log/a.go"), isOwn("main.f", "/src/log/a.go")],
+    [true, true],
+  );
   const others = [
     "/m/x@v1.2.3/a.go",
     "/p/vendor/a.b/c.go",
@@ -145,9 +145,11 @@ Deno.test("Go: a race names the library's function, and is ignored if only Maels
     undefined,
   );
   assertEquals(races.libraryCall!(calls("main.f")), undefined);
-  const counts = [[`${LIBRARY}.Init`], [`${LIBRARY}.ID`, "main.f"], [
-    "bytes.Write",
-  ]]
+  const counts = [
+    [`${LIBRARY}.Init`],
+    [`${LIBRARY}.ID`, "main.f"],
+    ["bytes.Write"],
+  ]
     .map((symbols) => races.framesOf(calls(...symbols))?.length);
   assertEquals(counts, [undefined, 2, 1]);
 });

@@ -34,7 +34,8 @@ Deno.test("Go: a lock is unreleased only if its call has returned, and a gorouti
     read: (at, length) => bytes.subarray(at, at + length),
     word: (at) => bytes.readInt32LE(at),
   });
-  assertEquals(places, [{ name: "awaited" }, {
-    name: "a writer and a reader",
-  }]);
+  assertEquals(places, [
+    { name: "awaited" },
+    { name: "a writer and a reader" },
+  ]);
 });

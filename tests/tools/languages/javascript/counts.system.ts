@@ -16,10 +16,10 @@ for (const command of [["node"], DENO] as const) {
     observeProgram(observer, [...command, "a.mjs"], lines.join("\n"));
 
   for (
-    const [file, source] of [["a.cjs", TRICKY], [
-      "a.ts",
-      TYPES + TRICKY,
-    ]] as const
+    const [file, source] of [
+      ["a.cjs", TRICKY],
+      ["a.ts", TYPES + TRICKY],
+    ] as const
   ) {
     Deno.test(`${runtime}: each count in ${file} is true, and most lines have one`, async () => {
       const { counts, stdout } = await observeProgram(observer, [
@@ -84,10 +84,9 @@ for (const command of [["node"], DENO] as const) {
       `process.on("unhandledRejection", () => setTimeout(() => null.x, 5));`,
       "rpc();",
     );
-    assertEquals([code, report.unhandled, report.exit], [
-      1,
-      undefined,
-      undefined,
-    ]);
+    assertEquals(
+      [code, report.unhandled, report.exit],
+      [1, undefined, undefined],
+    );
   });
 }

@@ -39,10 +39,13 @@ posixTest(
     const args = ["run", "a.ts"];
     const wrap = (bin: string, source?: unknown) =>
       wrapCommand({ bin, args, source: source as undefined }, preload);
-    assertEquals([wrap("C:\\Deno.exe"), wrap("/bin/bun"), wrap("/node", {})], [
-      { bin: "C:\\Deno.exe", args: withPermissions(args, preload.access) },
-      undefined,
-      undefined,
-    ]);
+    assertEquals(
+      [wrap("C:\\Deno.exe"), wrap("/bin/bun"), wrap("/node", {})],
+      [
+        { bin: "C:\\Deno.exe", args: withPermissions(args, preload.access) },
+        undefined,
+        undefined,
+      ],
+    );
   },
 );

@@ -63,10 +63,10 @@ posixTest(
       [3],
     ]);
     assertEquals(origins("missing.map"), []);
-    assertEquals([mappedFiles(file), mappedFiles(source)], [
-      [source, newer],
-      [],
-    ]);
+    assertEquals(
+      [mappedFiles(file), mappedFiles(source)],
+      [[source, newer], []],
+    );
   },
 );
 

@@ -259,15 +259,15 @@ posixTest("a script gets the runner that its project is written for", () => {
     cases.map(([name, files]) => launched(name, files).command),
     cases.map(([, , command]) => command),
   );
-  const { command, firstLine, substitute } = launched("a.ts", {
-    "bun.lock": "",
-    ...TSX,
-  }, { installed: "bun" });
-  assertEquals([command, firstLine, substitute], [
-    "bun a.ts",
-    ["bun"],
-    undefined,
-  ]);
+  const { command, firstLine, substitute } = launched(
+    "a.ts",
+    { "bun.lock": "", ...TSX },
+    { installed: "bun" },
+  );
+  assertEquals(
+    [command, firstLine, substitute],
+    ["bun a.ts", ["bun"], undefined],
+  );
 });
 
 posixTest(
@@ -298,10 +298,10 @@ posixTest(
       "tsx",
       "npm add -D tsx",
     ]);
-    assertEquals([caveat({}), caveat({ "tsconfig.json": "", ...TSX })], [
-      undefined,
-      undefined,
-    ]);
+    assertEquals(
+      [caveat({}), caveat({ "tsconfig.json": "", ...TSX })],
+      [undefined, undefined],
+    );
     assertThrows(
       () => caveat({ "a.ts": "__dirname" }),
       UnreadyProgram,
@@ -359,12 +359,15 @@ posixTest(
 posixTest("a first line counts if it can start the script as it is", () => {
   const command = (named: string, isStartable = false, files = {}) =>
     launched("a.js", files, { named, isStartable }).command;
-  assertEquals([
-    command("/missing/node -x"),
-    command("deno"),
-    command("deno run"),
-    command("gone"),
-  ], ["node -x a.js", `${DENO} a.js`, "deno run a.js", "node a.js"]);
+  assertEquals(
+    [
+      command("/missing/node -x"),
+      command("deno"),
+      command("deno run"),
+      command("gone"),
+    ],
+    ["node -x a.js", `${DENO} a.js`, "deno run a.js", "node a.js"],
+  );
   assertEquals(command("node", true), undefined);
   assertEquals(command("/bin/sh", true), undefined);
   assertThrows(() => command("gone", true), UnreadyProgram, "needs gone");
@@ -448,10 +451,10 @@ posixTest(
         ...dependingOn("pkg", { scripts: { start } }),
         node: `#!/bin/sh\n${script}`,
       }).command;
-    assertEquals([
-      command("node a.ts", "echo strip"),
-      command("node a.ts", "echo false"),
-    ], ["node a.ts", `${DENO} a.ts`]);
+    assertEquals(
+      [command("node a.ts", "echo strip"), command("node a.ts", "echo false")],
+      ["node a.ts", `${DENO} a.ts`],
+    );
     assertEquals(
       command("node --import pkg a.ts", 'echo "/$1"'),
       "node --import /--input-type=module a.ts",
@@ -477,11 +480,10 @@ posixTest(
       "node_modules/@gyre/node/dist/npm/stdio.js": "",
     };
     const { args, firstLine, folder } = launched("a.js", files);
-    assertEquals([args!.length, args![1], firstLine], [
-      2,
-      `${folder}/a.js`,
-      undefined,
-    ]);
+    assertEquals(
+      [args!.length, args![1], firstLine],
+      [2, `${folder}/a.js`, undefined],
+    );
     for (const name of Object.keys(files)) {
       assertStringIncludes(
         decodeURIComponent(args![0]!),
@@ -596,10 +598,10 @@ posixTest(
         PATH: "/p",
         NODE_OPTIONS: "-x",
       });
-      assertEquals([env["PATH"], env["NODE_OPTIONS"]], [
-        `${folder}/deno:/p`,
-        `--require "${folder}/gyre_probe.cjs" -x`,
-      ]);
+      assertEquals(
+        [env["PATH"], env["NODE_OPTIONS"]],
+        [`${folder}/deno:/p`, `--require "${folder}/gyre_probe.cjs" -x`],
+      );
       assertEquals(
         env["DENO_V8_FLAGS"]!.split(",").at(-1),
         "--no-lazy-feedback-allocation",

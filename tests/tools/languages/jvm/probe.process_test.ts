@@ -17,10 +17,10 @@ posixTest("Java: the probe's options follow the user's", () => {
   const load = probe.install!("", { bin: "java" } as never);
   const options =
     "-XX:+PrintClassHistogram -XX:-ReduceSignalUsage -XX:+UnlockDiagnosticVMOptions -XX:+DisplayVMOutputToStderr";
-  assertEquals([load({ A: "a" }), load({ _JAVA_OPTIONS: "-Xrs" })], [
-    { A: "a", _JAVA_OPTIONS: options },
-    { _JAVA_OPTIONS: `-Xrs ${options}` },
-  ]);
+  assertEquals(
+    [load({ A: "a" }), load({ _JAVA_OPTIONS: "-Xrs" })],
+    [{ A: "a", _JAVA_OPTIONS: options }, { _JAVA_OPTIONS: `-Xrs ${options}` }],
+  );
 });
 
 Deno.test("Java: a report reaches from its heading to its total, and has no fillers", () => {

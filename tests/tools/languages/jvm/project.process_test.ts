@@ -193,11 +193,14 @@ posixTest(
     const count = (files: Record<string, string | Buffer>) =>
       projects.programsOf(folderWith(files)).length;
     const main = "void main(";
-    assertEquals([
-      count({ "a.jar": thin("A") }),
-      count({ "src/main/x/A.java": main }),
-      count({ "src/main/A.txt": main }),
-    ], [1, 1, 0]);
+    assertEquals(
+      [
+        count({ "a.jar": thin("A") }),
+        count({ "src/main/x/A.java": main }),
+        count({ "src/main/A.txt": main }),
+      ],
+      [1, 1, 0],
+    );
   },
 );
 

@@ -78,11 +78,10 @@ posixTest(
   async () => {
     using java = install();
     const classes = classesIn(await java.archiveFor());
-    assertEquals([classes.length, classes[0], classes[1]], [
-      1001,
-      "java/lang/Object",
-      "app/C0",
-    ]);
+    assertEquals(
+      [classes.length, classes[0], classes[1]],
+      [1001, "java/lang/Object", "app/C0"],
+    );
     assertEquals(existsSync(join(java.root, "ran")), false);
   },
 );
@@ -108,10 +107,10 @@ posixTest(
     const second = await java.archiveFor();
     const third = await java.archiveFor({ RELEASE: "26" });
     assertEquals(new Set([first, second, third]).size, 3);
-    assertEquals([readdirSync(dirname(first!)).length, java.notes.length], [
-      1,
-      3,
-    ]);
+    assertEquals(
+      [readdirSync(dirname(first!)).length, java.notes.length],
+      [1, 3],
+    );
   },
 );
 

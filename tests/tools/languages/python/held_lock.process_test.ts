@@ -59,11 +59,10 @@ test("a hold is the same `with` around a call of the waiting thread, in its clas
   for (const caller of ["after", "deferred", "other lock", "other class"]) {
     assertEquals(holdOf("waits", caller), undefined, caller);
   }
-  assertEquals([holdOf("waits"), holdOf("inside"), holdOf()], [
-    undefined,
-    undefined,
-    undefined,
-  ]);
+  assertEquals(
+    [holdOf("waits"), holdOf("inside"), holdOf()],
+    [undefined, undefined, undefined],
+  );
   Deno.writeTextFileSync(file, SOURCE.replace("Lock()", "RLock()"));
   assertEquals(holdOf("waits", "inside"), undefined);
 });

@@ -31,10 +31,9 @@ posixTest(
       );
     };
     assertEquals(rootOf("a.py"), { env: { PYTHONPATH: `/own:${folder}` } });
-    assertEquals([
-      rootOf("b.py"),
-      rootOf("c.py"),
-      rootOf("a.py", join(folder, "nodes")),
-    ], [undefined, undefined, undefined]);
+    assertEquals(
+      [rootOf("b.py"), rootOf("c.py"), rootOf("a.py", join(folder, "nodes"))],
+      [undefined, undefined, undefined],
+    );
   },
 );

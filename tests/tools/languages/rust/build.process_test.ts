@@ -103,10 +103,10 @@ posixTest(
   "Rust: a single file is optimized, unless it is for debugging",
   async () => {
     const plain = await build("plain");
-    assertEquals([plain.text, plain.command], [
-      "rustc -O",
-      "rustc -O --edition=2021 -o /out/node ./main.rs",
-    ]);
+    assertEquals(
+      [plain.text, plain.command],
+      ["rustc -O", "rustc -O --edition=2021 -o /out/node ./main.rs"],
+    );
     assertEquals(
       (await build("debug")).command,
       "rustc -g -Cforce-frame-pointers=yes --edition=2021 -o /out/node ./main.rs",
@@ -133,10 +133,10 @@ posixTest(
       [".keep", "a.pdb", "node"],
     );
     const debug = await build("debug", { isProject: true });
-    assertEquals([debug.text, debug.env["CARGO_BUILD_RUSTFLAGS"]], [
-      "cargo build --bin a",
-      "-own -Cforce-frame-pointers=yes",
-    ]);
+    assertEquals(
+      [debug.text, debug.env["CARGO_BUILD_RUSTFLAGS"]],
+      ["cargo build --bin a", "-own -Cforce-frame-pointers=yes"],
+    );
   },
 );
 

@@ -130,10 +130,13 @@ Deno.test("Rust: a loop is reported only if all busy threads are in one function
     ])?.[0]?.line,
     3,
   );
-  assertEquals([
-    findRunningStack(idle),
-    findRunningStack([thread(own("f")), thread(own("g"))]),
-  ], [undefined, undefined]);
+  assertEquals(
+    [
+      findRunningStack(idle),
+      findRunningStack([thread(own("f")), thread(own("g"))]),
+    ],
+    [undefined, undefined],
+  );
 });
 
 posixTest("Rust: a blocked thread is stuck unless it waits for work", () => {
@@ -143,9 +146,8 @@ posixTest("Rust: a blocked thread is stuck unless it waits for work", () => {
     { name = "a::f", isBlocked = true, readsInput = false } = {},
   ) => {
     const file = join(folderWith({ "a.rs": source }), "a.rs");
-    const line = source.split("\n").findIndex((text) =>
-      text.includes("// here")
-    ) + 1;
+    const line =
+      source.split("\n").findIndex((text) => text.includes("// here")) + 1;
     return findWaitingStacks([{
       frames: [library(call), own(name, line, file)],
       isBlocked,

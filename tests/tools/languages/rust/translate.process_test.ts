@@ -46,15 +46,18 @@ posixTest(
       tools.calls(),
       "--addresses --functions --inlines --demangle -e /node 1f\n",
     );
-    assertEquals([stacks[0]?.[0]?.line, report], [3, {
-      runtime: "Rust",
-      builtMs: 1_000_000,
-      writes: [[0, "a\n"]],
-      waiting: [],
-      running: undefined,
-      counts: undefined,
-      exit: undefined,
-    }]);
+    assertEquals(
+      [stacks[0]?.[0]?.line, report],
+      [3, {
+        runtime: "Rust",
+        builtMs: 1_000_000,
+        writes: [[0, "a\n"]],
+        waiting: [],
+        running: undefined,
+        counts: undefined,
+        exit: undefined,
+      }],
+    );
   },
 );
 

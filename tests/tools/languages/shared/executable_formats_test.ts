@@ -38,12 +38,11 @@ Deno.test("ELF: a section has its addresses and bytes, and is found by the end o
 });
 
 Deno.test("ELF: variables and undefined symbols are not among the functions", () => {
-  const symbols = symbolTable(".symtab", [["f", 16, 4], [
-    "variable",
-    32,
-    8,
-    0x11,
-  ], ["puts", 0, 0]]);
+  const symbols = symbolTable(".symtab", [
+    ["f", 16, 4],
+    ["variable", 32, 8, 0x11],
+    ["puts", 0, 0],
+  ]);
   assertEquals(elfWith(...symbols).functions(), [{
     name: "f",
     start: 16,
@@ -53,11 +52,11 @@ Deno.test("ELF: variables and undefined symbols are not among the functions", ()
 
 Deno.test("locks: a jump to the C library's lock counts, but no other use of its slot", () => {
   const elf = elfWith(
-    ...symbolTable(".dynsym", [["", 0, 0], ["pthread_mutex_lock", 0, 0], [
-      "puts",
-      0,
-      0,
-    ]]),
+    ...symbolTable(".dynsym", [
+      ["", 0, 0],
+      ["pthread_mutex_lock", 0, 0],
+      ["puts", 0, 0],
+    ]),
     [
       ".rela.plt",
       0,
@@ -82,22 +81,21 @@ Deno.test("locks: a jump to the C library's lock counts, but no other use of its
     [".text", 200, referring("ff15", 200, 900)],
     [".data", 300, referring("ff15", 300, 900)],
   );
-  assertEquals(elf.imports(), [{
-    name: "pthread_mutex_lock",
-    start: 900,
-    end: 908,
-  }, { name: "puts", start: 908, end: 916 }]);
+  assertEquals(elf.imports(), [
+    { name: "pthread_mutex_lock", start: 900, end: 908 },
+    { name: "puts", start: 908, end: 916 },
+  ]);
   assertEquals(mutexSites(elf), [[108, 200], []]);
 });
 
 Deno.test("locks: an inlined one counts outside of libraries, unless its operand has 64 bits", () => {
   const take = hex("f00fb1");
   const elf = elfWith(
-    ...symbolTable(".symtab", [["library", 108, 8], ["lock", 132, 4], [
-      "pthread_rwlock_rdlock",
-      136,
-      4,
-    ]]),
+    ...symbolTable(".symtab", [
+      ["library", 108, 8],
+      ["lock", 132, 4],
+      ["pthread_rwlock_rdlock", 136, 4],
+    ]),
     [
       ".text",
       100,
@@ -106,10 +104,10 @@ Deno.test("locks: an inlined one counts outside of libraries, unless its operand
   );
   assertEquals(mutexSites(elf), [[136], [100, 108, 116]]);
   const isLibrary = (name: string) => name === "library";
-  assertEquals(mutexSites(elf, { lock: /^lock$/, isLibrary }), [[136, 132], [
-    100,
-    116,
-  ]]);
+  assertEquals(mutexSites(elf, { lock: /^lock$/, isLibrary }), [
+    [136, 132],
+    [100, 116],
+  ]);
   assertEquals(mutexSites(elfWith()), []);
   assertEquals([targetOf(ints(-1), 0), targetOf(ints(0), 1)], [3, NaN]);
 });
@@ -142,13 +140,14 @@ Deno.test("native frames: a name loses its types", () => {
 Deno.test("native frames: addr2line gives each address its inlined calls, and libraries are not the user's", () => {
   const output =
     "0x10\ninner\n/a.rs:12 (discriminator 1)\nouter\n/rustc/b.rs:3\n0x2f\n??\n??:0\n";
-  assertEquals([...parseAddr2line(output)], [
-    [16, [{ name: "inner", file: "/a.rs", line: 12, isOwn: true }, {
-      name: "outer",
-      file: "/rustc/b.rs",
-      line: 3,
-      isOwn: false,
-    }]],
-    [47, [{ name: "??", file: undefined, line: undefined, isOwn: false }]],
-  ]);
+  assertEquals(
+    [...parseAddr2line(output)],
+    [
+      [16, [
+        { name: "inner", file: "/a.rs", line: 12, isOwn: true },
+        { name: "outer", file: "/rustc/b.rs", line: 3, isOwn: false },
+      ]],
+      [47, [{ name: "??", file: undefined, line: undefined, isOwn: false }]],
+    ],
+  );
 });

@@ -78,14 +78,14 @@ posixTest(
 posixTest("folders: a missing file is empty and old", () => {
   const folder = folderWith({ long: "x".repeat(300) });
   const [long, missing] = [join(folder, "long"), join(folder, "missing")];
-  assertEquals([readFileStart(long).length, readFileStart(missing).length], [
-    256,
-    0,
-  ]);
-  assertEquals([lastChangedMs([long, missing]), lastChangedMs([missing])], [
-    1_000_000,
-    0,
-  ]);
+  assertEquals(
+    [readFileStart(long).length, readFileStart(missing).length],
+    [256, 0],
+  );
+  assertEquals(
+    [lastChangedMs([long, missing]), lastChangedMs([missing])],
+    [1_000_000, 0],
+  );
 });
 
 posixTest("a build is stale only if a source is more than 50 ms newer", () => {
@@ -191,10 +191,10 @@ posixTest(
       return word;
     });
     assertEquals(await runTool(SOURCE, ["tool", "out"], { A: "1" }), "out");
-    assertEquals([tools.calls[0]!.env["A"], tools.calls[0]!.env["PWD"]], [
-      "1",
-      ".",
-    ]);
+    assertEquals(
+      [tools.calls[0]!.env["A"], tools.calls[0]!.env["PWD"]],
+      ["1", "."],
+    );
     const failure = await assertRejects(
       () => runTool(SOURCE, ["tool", "fail"]),
       BuildFailure,
@@ -208,10 +208,10 @@ posixTest(
   "a tool that is missing differs from one that can't be started",
   async () => {
     for (
-      const [code, problem] of [["ENOENT", "is not in the PATH"], [
-        "EACCES",
-        "can't be started (no)",
-      ]]
+      const [code, problem] of [
+        ["ENOENT", "is not in the PATH"],
+        ["EACCES", "can't be started (no)"],
+      ]
     ) {
       using _ = fakeProcesses((child) => {
         child.pid = undefined;
@@ -244,8 +244,11 @@ posixTest("the errors of programs name the choices, or the next step", () => {
     "src has 2 programs: name one of a, b",
   );
   const { message, lack } = new UnreadyProgram("a.zig", "a build");
-  assertEquals([lack, message], [
-    "a build",
-    "a.zig needs a build. Build an executable program or script, and name that with --bin",
-  ]);
+  assertEquals(
+    [lack, message],
+    [
+      "a build",
+      "a.zig needs a build. Build an executable program or script, and name that with --bin",
+    ],
+  );
 });

@@ -112,10 +112,10 @@ test("cluster: a measurement has all counters, threads and files, and the time",
     { site: { unit: "thread" }, objects: 2, bytes: 1024 },
     { site: { unit: "open file" }, objects: 6, bytes: 3072 },
   ]);
-  assertEquals([nodes.cluster.sinceLossMs, nodes.meter.effort.nodeSeconds], [
-    3600,
-    12,
-  ]);
+  assertEquals(
+    [nodes.cluster.sinceLossMs, nodes.meter.effort.nodeSeconds],
+    [3600, 12],
+  );
 });
 
 test("cluster: a phase's fault hits only as many replies as it says", async () => {
@@ -129,11 +129,10 @@ test("cluster: a phase's fault hits only as many replies as it says", async () =
     await using nodes = await startCluster({ onRequest: callPeer });
     await nodes.play(1, { writes: 3, replies, maxReplies: 2 });
     const answers = nodes.seen.filter((text) => text.includes("ping_ok"));
-    assertEquals([answers.length, nodes.cluster.held.size, answers.at(-1)], [
-      arrived,
-      held,
-      "n0 ping_ok at 1020",
-    ]);
+    assertEquals(
+      [answers.length, nodes.cluster.held.size, answers.at(-1)],
+      [arrived, held, "n0 ping_ok at 1020"],
+    );
   }
 });
 
@@ -164,10 +163,10 @@ test("cluster: rounds end early with too many threads", async () => {
 test("cluster: if one node's probe is silent, the wait ends within 10 s", async () => {
   const heaps = [new Heap(), Object.assign(new Heap(), { report: () => [] })];
   await using nodes = await startCluster({ newHeap: () => heaps.pop()! });
-  assertEquals([await nodes.play(0, {}), nodes.cluster.sinceLossMs], [
-    undefined,
-    9600,
-  ]);
+  assertEquals(
+    [await nodes.play(0, {}), nodes.cluster.sinceLossMs],
+    [undefined, 9600],
+  );
 });
 
 test("probes: the allocations of a line are merged, except in a dependency or a leaky library", () => {

@@ -146,20 +146,23 @@ Deno.test("conclusion: without a verdict, a question with growth is shown before
     runOf("lost", { state: "like-data" }, { live: { a: held(90) } }),
   ];
   const { verdict, byLine } = conclude(runs, undefined, OPTIONS);
-  assertEquals([verdict, byLine], [
-    { verdict: "unknown", reason: "like-data" },
-    {
-      nodes: 3,
-      deadlineMs: 60_000,
-      isRealTime: true,
-      silencesServices: undefined,
-      cleared: ["healthy"],
-      question: "lost",
-      sites: [{ file: "a", objects: 1, bytes: 90 }],
-      lingering: undefined,
-      data: [],
-    },
-  ]);
+  assertEquals(
+    [verdict, byLine],
+    [
+      { verdict: "unknown", reason: "like-data" },
+      {
+        nodes: 3,
+        deadlineMs: 60_000,
+        isRealTime: true,
+        silencesServices: undefined,
+        cleared: ["healthy"],
+        question: "lost",
+        sites: [{ file: "a", objects: 1, bytes: 90 }],
+        lingering: undefined,
+        data: [],
+      },
+    ],
+  );
 });
 
 Deno.test("meter: the time of rounds goes to messages or to timers, and only timers are wake-ups", () => {

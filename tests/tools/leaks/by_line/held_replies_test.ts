@@ -38,14 +38,17 @@ Deno.test("held replies: they arrive in batches, and made-up ones have unused id
   await held.release("all");
   await held.release("all");
   await held.deliverImitations(2);
-  assertEquals([events.slice(-6), held.released], [[
-    15,
-    "2 ms",
-    16,
-    "2 ms",
-    1e9,
-    1e9 + 1,
-  ], 17]);
+  assertEquals(
+    [events.slice(-6), held.released],
+    [[
+      15,
+      "2 ms",
+      16,
+      "2 ms",
+      1e9,
+      1e9 + 1,
+    ], 17],
+  );
 });
 
 Deno.test("stop: only the first reason counts", async () => {

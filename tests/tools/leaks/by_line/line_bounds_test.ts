@@ -40,12 +40,15 @@ Deno.test("by line: growth counts from 4 bytes per event, or 200 per node and ro
       from: lineSample({ bytes: 10_000, live: { a: held(1), b: site } }),
       to: lineSample({ rounds: 2, ...to }),
     });
-  assertEquals([
-    floor({ unanswered: 100 }),
-    floor({ unanswered: 1000 }),
-    floor({ unanswered: 100 }, held(1, 0)),
-    floor({ unanswered: 100 }, held(1, 0, { variable: "v" })),
-  ], [200, 600, 3200, 200]);
+  assertEquals(
+    [
+      floor({ unanswered: 100 }),
+      floor({ unanswered: 1000 }),
+      floor({ unanswered: 100 }, held(1, 0)),
+      floor({ unanswered: 100 }, held(1, 0, { variable: "v" })),
+    ],
+    [200, 600, 3200, 200],
+  );
   assertEquals(visibleBytes([lineSample(), lineSample({ requests: 9 })]), 36);
   assertEquals(
     [1e4, 1e6 + 1].map((bytes) =>
@@ -121,12 +124,15 @@ Deno.test("by line: the control's memory is subtracted if it may be data, or if 
         control: { a: held(30, 1, site) },
       }),
     );
-  assertEquals([
-    level({}, "lost"),
-    level(TASK, "lost"),
-    level(IN_LIBRARY, "lost"),
-    level(TASK, "late"),
-  ], [70, 100, 100, 70]);
+  assertEquals(
+    [
+      level({}, "lost"),
+      level(TASK, "lost"),
+      level(IN_LIBRARY, "lost"),
+      level(TASK, "late"),
+    ],
+    [70, 100, 100, 70],
+  );
 });
 
 Deno.test("by line: objects of 1000 bytes are a table, whose entries are estimated from the events", () => {
@@ -171,21 +177,28 @@ Deno.test("by line: the fastest site comes first, and only a leaky library's flo
 
 Deno.test("by line: memory may have moved if other data has shrunk by half as much, and has moved if that exceeds the noise", () => {
   const moves = (grown: number, missing: Held) => {
-    const { mayHaveMoved, hasMoved } = growthTo({ a: held(grown) }, {
-      control: { b: missing },
-    });
+    const { mayHaveMoved, hasMoved } = growthTo(
+      { a: held(grown) },
+      { control: { b: missing } },
+    );
     return [mayHaveMoved, hasMoved];
   };
-  assertEquals([
-    moves(1000, held(499)),
-    moves(1000, held(500)),
-    moves(1000, held(1024)),
-    moves(1000, held(1025)),
-    moves(1000, held(5000, 1, TASK)),
-  ], [[false, false], [true, false], [true, false], [true, true], [
-    false,
-    false,
-  ]]);
+  assertEquals(
+    [
+      moves(1000, held(499)),
+      moves(1000, held(500)),
+      moves(1000, held(1024)),
+      moves(1000, held(1025)),
+      moves(1000, held(5000, 1, TASK)),
+    ],
+    [
+      [false, false],
+      [true, false],
+      [true, false],
+      [true, true],
+      [false, false],
+    ],
+  );
 });
 
 /** Returns samples of one site after 1, 2, 4, … rounds. */
@@ -369,9 +382,12 @@ Deno.test("by line: growth must exceed the noise of a sampled site, and the spar
   const grows = (a: Held, control: Live = {}) =>
     growthTo({ a }, { rounds: 3, rpcs: 2, control }).sites.length > 0;
   const data = { a: held(1600, 5) };
-  assertEquals([
-    [grows(held(1023, 0)), grows(held(1024, 0))],
-    [grows(held(2879, 7), data), grows(held(2880, 7), data)],
-    [grows(held(4479, 6), data), grows(held(4480, 6), data)],
-  ], [[false, true], [false, true], [false, true]]);
+  assertEquals(
+    [
+      [grows(held(1023, 0)), grows(held(1024, 0))],
+      [grows(held(2879, 7), data), grows(held(2880, 7), data)],
+      [grows(held(4479, 6), data), grows(held(4480, 6), data)],
+    ],
+    [[false, true], [false, true], [false, true]],
+  );
 });

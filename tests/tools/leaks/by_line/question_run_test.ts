@@ -168,10 +168,11 @@ Deno.test("question: growth that has just stopped needs a quarter more rounds", 
 });
 
 Deno.test("question: each site of several controls counts with its largest size", async () => {
-  const lives: Live[] = [{}, { a: held(1), b: held(9) }, {
-    a: held(5),
-    b: held(2),
-  }];
+  const lives: Live[] = [
+    {},
+    { a: held(1), b: held(9) },
+    { a: held(5), b: held(2) },
+  ];
   const { run } = await ask((_, i) => ({ live: lives[i]!, released: 300 }), {
     question: "late",
   });
@@ -222,24 +223,30 @@ Deno.test("lingering: the time of a late release is extrapolated from what is le
     small: held(500, ms > 120_000 ? 0 : 50),
     large: held(4000, ms > 126_000 ? 8 : 40),
   }));
-  assertEquals([found, waits], [{
-    sites: [
-      { file: "a", objects: 40, bytes: 4000 },
-      { file: "a", objects: 50, bytes: 500 },
-    ],
-    stayMs: 130_500 / 0.8,
-  }, [40, 2, 3]]);
+  assertEquals(
+    [found, waits],
+    [{
+      sites: [
+        { file: "a", objects: 40, bytes: 4000 },
+        { file: "a", objects: 50, bytes: 500 },
+      ],
+      stayMs: 130_500 / 0.8,
+    }, [40, 2, 3]],
+  );
 });
 
 Deno.test("lingering: a suspect has half an object for each message that a round loses, and is awaited as long as the run took", async () => {
   const waited = async (site: Live[string], lost?: number, runMs?: number) =>
     (await lingering(() => ({ site }), lost, runMs)).waitedMs;
-  assertEquals([
-    await waited(held(9000, 9)),
-    await waited(held(319, 0)),
-    await waited(held(9000, 90), 0),
-    await waited(held(9000, 90), 80, 120_000),
-  ], [0, 0, 0, 0]);
+  assertEquals(
+    [
+      await waited(held(9000, 9)),
+      await waited(held(319, 0)),
+      await waited(held(9000, 90), 0),
+      await waited(held(9000, 90), 80, 120_000),
+    ],
+    [0, 0, 0, 0],
+  );
   for (const site of [held(1, 10), held(320, 0)]) {
     const ms = await waited(site);
     assertEquals([ms >= RUN_MS, ms < 1.06 * RUN_MS], [true, true]);
@@ -251,12 +258,15 @@ Deno.test("lingering: memory is freed once less than a quarter is left, and that
     const liveAt = (ms: number) => ({ a: held(1, ms > 2e5 ? after : before) });
     return (await lingering(liveAt)).found !== undefined;
   };
-  assertEquals([
-    await isFreed(20, 4),
-    await isFreed(20, 5),
-    await isFreed(100, 9),
-    await isFreed(100, 10),
-  ], [true, false, true, false]);
+  assertEquals(
+    [
+      await isFreed(20, 4),
+      await isFreed(20, 5),
+      await isFreed(100, 9),
+      await isFreed(100, 10),
+    ],
+    [true, false, true, false],
+  );
 });
 
 /** Runs a trial with 100 real replies. `bytesAfter` gets the number of all replies so far. */
@@ -300,11 +310,14 @@ Deno.test("reply trial: replies are held until there are 100, for at most as man
     "some",
     "all",
   ];
-  assertEquals([
-    await phases({ heldPerPhase: 50 }),
-    await phases({ heldPerPhase: 0 }),
-    await phases({ heldPerPhase: 0, withLoss: [lineSample({ rounds: 5 })] }),
-  ], [late(2), late(3), late(5)]);
+  assertEquals(
+    [
+      await phases({ heldPerPhase: 50 }),
+      await phases({ heldPerPhase: 0 }),
+      await phases({ heldPerPhase: 0, withLoss: [lineSample({ rounds: 5 })] }),
+    ],
+    [late(2), late(3), late(5)],
+  );
 });
 
 Deno.test("reply trial: a site that grows by 2 bytes per reply gets doubling batches, until it is full or has had four times a table's limit", async () => {

@@ -23,11 +23,10 @@ Deno.test("rounds: a healthy cluster and an outage get data once, then only read
   for (const question of ["healthy", "outage"] as const) {
     const loses = question === "outage";
     const round = roundOf(question, LOAD);
-    assertEquals([firstRoundOf(question), round, controlsOf(question, round)], [
-      [{ loses, writes: 12 }],
-      [{ loses, reads: 144 }],
-      [],
-    ]);
+    assertEquals(
+      [firstRoundOf(question), round, controlsOf(question, round)],
+      [[{ loses, writes: 12 }], [{ loses, reads: 144 }], []],
+    );
   }
 });
 

@@ -156,18 +156,24 @@ function flatRun(final: Partial<Sample>, endMs = 400_000): Sample[] {
 Deno.test("by size: a pass needs enough RPCs, or a node that needs no peers", () => {
   const judged = (...run: Parameters<typeof flatRun>) =>
     Object.values(judgePlateau(flatRun(...run)) ?? {}).join(" ");
-  assertEquals([
-    judged({ rpcs: 1e5, unanswered: 1e5, requests: 1e6 }),
-    judged({ requests: 1e5, replies: 5e4, serviceCalls: 1e5 }),
-    judged({ rpcs: 9e4, unanswered: 9e4 }),
-    judged({ rpcs: 1e5, unanswered: 1e5 }, 239_000),
-  ], ["no-leak 48750 5000000 62", "no-leak 97500 5000000 31", "", ""]);
-  assertEquals([
-    judged({ rpcs: 9e4, unanswered: 9e4, requests: 1e6, replies: 1e6 }),
-    judged({ requests: 1e5, replies: 4e4 }),
-    judged({ unanswered: 1, requests: 10 }, 8e6),
-    judged({ unanswered: 1, requests: 10 }, 7e6),
-  ], ["unknown too-few", "unknown too-few", "unknown too-few", ""]);
+  assertEquals(
+    [
+      judged({ rpcs: 1e5, unanswered: 1e5, requests: 1e6 }),
+      judged({ requests: 1e5, replies: 5e4, serviceCalls: 1e5 }),
+      judged({ rpcs: 9e4, unanswered: 9e4 }),
+      judged({ rpcs: 1e5, unanswered: 1e5 }, 239_000),
+    ],
+    ["no-leak 48750 5000000 62", "no-leak 97500 5000000 31", "", ""],
+  );
+  assertEquals(
+    [
+      judged({ rpcs: 9e4, unanswered: 9e4, requests: 1e6, replies: 1e6 }),
+      judged({ requests: 1e5, replies: 4e4 }),
+      judged({ unanswered: 1, requests: 10 }, 8e6),
+      judged({ unanswered: 1, requests: 10 }, 7e6),
+    ],
+    ["unknown too-few", "unknown too-few", "unknown too-few", ""],
+  );
 });
 
 Deno.test("by size: growth that needs requests is put down to RPCs only if those are steady, and need requests too", () => {
@@ -201,10 +207,10 @@ Deno.test("by size: handles that a pause frees start the count again, with a lat
     false,
     true,
   ]);
-  assertEquals([
-    watch.addPause(at(610), at(610)),
-    watch.addPause(at(1300), at(1209)),
-  ], [undefined, undefined]);
+  assertEquals(
+    [watch.addPause(at(610), at(610)), watch.addPause(at(1300), at(1209))],
+    [undefined, undefined],
+  );
   assertEquals([2599, 2600].map((files) => watch.needsPause(at(files))), [
     false,
     true,

@@ -112,12 +112,15 @@ Deno.test("by size: a leak follows messages only with more than one RPC in ten r
       sample({ ms: 2, rpcs: 60 }),
       sample({ ms: 3, rpcs: 60 + laterRpcs, requests: 500 + requests }),
     ], { level: 1, growth, rpcs });
-  assertEquals([
-    driver(199, 10, 0.51, 1),
-    driver(200, 10, 0.51, 1),
-    driver(199, 10, 0.5, 0.5),
-    driver(199, 13, 0.5, 0.49),
-    driver(199, 14, 0.5, 0.49),
-    driver(200, 10, 0.5, 0.49),
-  ], ["message", "hour", "request", "message", "request", "request"]);
+  assertEquals(
+    [
+      driver(199, 10, 0.51, 1),
+      driver(200, 10, 0.51, 1),
+      driver(199, 10, 0.5, 0.5),
+      driver(199, 13, 0.5, 0.49),
+      driver(199, 14, 0.5, 0.49),
+      driver(200, 10, 0.5, 0.49),
+    ],
+    ["message", "hour", "request", "message", "request", "request"],
+  );
 });

@@ -139,10 +139,11 @@ Deno.test("stack: it goes as far as frame pointers prove it, within the program'
   ];
   const readAt = (address: number, runtime = c) => {
     const executable = installProgram(node, PID, { runtime });
-    node.proc["100/exe"] = elfFile(0x100, code.join(""), [[0x100, 8], [
-      0x108,
-      8,
-    ], [0x110, 8]]);
+    node.proc["100/exe"] = elfFile(0x100, code.join(""), [
+      [0x100, 8],
+      [0x108, 8],
+      [0x110, 8],
+    ]);
     node.task(PID).set("rip", offset + address);
     node.task(PID).set("rsp", STACK_AT);
     node.task(PID).set("rbp", A);
@@ -155,11 +156,10 @@ Deno.test("stack: it goes as far as frame pointers prove it, within the program'
   assertEquals(readAt(0x105), [0x105, 0x10f, 0x114]);
   assertEquals(readAt(0x110), [0x110, 0x107, 0x10f, 0x114]);
   assertEquals(readAt(0x118), [0x118, 0x107, 0x10f, 0x114]);
-  assertEquals([readAt(0x11f), readAt(0x120), readAt(0x900)], [
-    [0x11f],
-    [],
-    [],
-  ]);
+  assertEquals(
+    [readAt(0x11f), readAt(0x120), readAt(0x900)],
+    [[0x11f], [], []],
+  );
   assertEquals(readAt(0x111, go), [0x111, 0x10f, 0x114]);
   node.put(A, A, offset + 0x106);
   assertEquals(readAt(0x105).length, 16);
@@ -244,10 +244,10 @@ Deno.test("usage: it adds up the memory that no file backs, the threads, and the
     threads: 3,
     files: 3,
   });
-  assertEquals([
-    readExecutables(node.tasks).map(({ length }) => length),
-    node.copies,
-  ], [[70_000, 0], 1]);
+  assertEquals(
+    [readExecutables(node.tasks).map(({ length }) => length), node.copies],
+    [[70_000, 0], 1],
+  );
 });
 
 Deno.test("coverage: a node without a known runtime has no observer", () => {

@@ -10,10 +10,10 @@ const [usual, polling, interleaving] =
 
 Deno.test("filter: only the listed calls stop, and mmap only for code from a file", () => {
   for (const filter of [usual!, polling!, interleaving!]) {
-    assertEquals([stops(filter, "futex"), stops(filter, "close")], [
-      true,
-      false,
-    ]);
+    assertEquals(
+      [stops(filter, "futex"), stops(filter, "close")],
+      [true, false],
+    );
     const map = (access: number, fd: number) =>
       stops(filter, "mmap", 0, 0, access, 0, fd);
     assertEquals([map(5, 3), map(3, 3), map(5, -1)], [true, false, false]);

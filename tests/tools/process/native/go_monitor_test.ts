@@ -39,11 +39,10 @@ Deno.test("Go's monitor: it wakes after 64 stops of other threads", () => {
   monitor.stopped(thread);
   assertEquals([sleep.isReady!(), sleep.isReadyWhenIdle!()], [false, false]);
   monitor.stopped(node.main);
-  assertEquals([sleep.isReady!(), sleep.finish("ready"), sleep.isReady!()], [
-    true,
-    0,
-    false,
-  ]);
+  assertEquals(
+    [sleep.isReady!(), sleep.finish("ready"), sleep.isReady!()],
+    [true, 0, false],
+  );
 });
 
 Deno.test("Go's monitor: it looks twice at a blocked goroutine, but never at an idle scheduler", () => {
@@ -86,10 +85,13 @@ Deno.test("Go's monitor: the count of stops restarts when the only processor wai
     return sleep.isReady!();
   };
   assertEquals(wakes("1", true, "epoll_pwait"), false);
-  assertEquals([
-    wakes("2", true, "epoll_pwait"),
-    wakes("1", false, "epoll_pwait"),
-    wakes("1", true, "futex"),
-    wakes("1", true, "epoll_pwait", false),
-  ], [true, true, true, true]);
+  assertEquals(
+    [
+      wakes("2", true, "epoll_pwait"),
+      wakes("1", false, "epoll_pwait"),
+      wakes("1", true, "futex"),
+      wakes("1", true, "epoll_pwait", false),
+    ],
+    [true, true, true, true],
+  );
 });

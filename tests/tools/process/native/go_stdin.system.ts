@@ -52,9 +52,13 @@ const BLOCKING = [
   "cgo",
   "yielding",
 ];
-const BUILDS = [[], ["-ldflags=-s -w"], ["-race"], ["-buildmode=pie"], [
-  "-gcflags=all=-N -l",
-]];
+const BUILDS = [
+  [],
+  ["-ldflags=-s -w"],
+  ["-race"],
+  ["-buildmode=pie"],
+  ["-gcflags=all=-N -l"],
+];
 
 for (const flags of byForm([[]], BUILDS)) {
   for (const name of [...POLLING, ...BLOCKING]) {
@@ -83,10 +87,10 @@ Deno.test("Go's stdin: a wrapper can read it after a Go program", () =>
 
 Deno.test("Go's stdin: it blocks for old versions of Go, and if names are obfuscated", () =>
   withReader("plain", [], (bin) => {
-    const edits = [[/go1\.\d\d/g, "go1.20"], [
-      /syscall\.read/g,
-      "abcdefg.read",
-    ]] as const;
+    const edits = [
+      [/go1\.\d\d/g, "go1.20"],
+      [/syscall\.read/g, "abcdefg.read"],
+    ] as const;
     for (const [from, to] of edits) {
       const bytes = readFileSync(bin);
       bytes.write(bytes.toString("latin1").replace(from, to), "latin1");

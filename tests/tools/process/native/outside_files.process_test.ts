@@ -45,12 +45,15 @@ test("leftovers: an empty file, a new file and one in the run's folder don't cou
 
 test("leftovers: one call suffices if the name has a UUID or the process id, unless it only writes", () => {
   for (const name of [UUID, UUID.replaceAll("-", ""), `db-${PROCESS_ID}`]) {
-    assertEquals([
-      isLeftover([RDWR], { name }),
-      isLeftover([WRONLY | EXCL], { name, text: "" }),
-      isLeftover([RDONLY], { name }),
-      isLeftover([WRONLY], { name }),
-    ], [true, true, true, false]);
+    assertEquals(
+      [
+        isLeftover([RDWR], { name }),
+        isLeftover([WRONLY | EXCL], { name, text: "" }),
+        isLeftover([RDONLY], { name }),
+        isLeftover([WRONLY], { name }),
+      ],
+      [true, true, true, false],
+    );
   }
 });
 

@@ -53,18 +53,24 @@ Deno.test("scheduler: a thread can run once its hold or its wait is over, or a s
       .concat(scheduler.readyMain() === main);
   };
   const [yes, no] = [[true, true, true], [false, false, false]];
-  assertEquals([runs(undefined, START_NS), runs(undefined, START_NS + 1)], [
-    yes,
-    no,
-  ]);
-  assertEquals([
-    runs(waitFor({ untilNs: START_NS })),
-    runs(waitFor({ untilNs: START_NS + 1 })),
-  ], [yes, no]);
-  assertEquals([
-    runs(waitFor({ isReady: () => true })),
-    runs(waitFor({ isReady: () => false })),
-  ], [yes, no]);
+  assertEquals(
+    [runs(undefined, START_NS), runs(undefined, START_NS + 1)],
+    [yes, no],
+  );
+  assertEquals(
+    [
+      runs(waitFor({ untilNs: START_NS })),
+      runs(waitFor({ untilNs: START_NS + 1 })),
+    ],
+    [yes, no],
+  );
+  assertEquals(
+    [
+      runs(waitFor({ isReady: () => true })),
+      runs(waitFor({ isReady: () => false })),
+    ],
+    [yes, no],
+  );
   main.process.hasSignals = true;
   node.task(main.tid).signals.pending = signalSet(10);
   assertEquals(runs(waitFor()), yes);
@@ -78,10 +84,10 @@ Deno.test("scheduler: the node is next due at its first timeout, hold or timer",
   node.addThread().heldUntilNs = START_NS + 2e9;
   assertEquals(scheduler.dueNs, START_NS + 2e9);
   node.call("alarm", 1);
-  assertEquals([scheduler.dueNs, scheduler.next(undefined)], [
-    START_NS + 1e9,
-    undefined,
-  ]);
+  assertEquals(
+    [scheduler.dueNs, scheduler.next(undefined)],
+    [START_NS + 1e9, undefined],
+  );
   node.clock.ns += 1e9;
   assertEquals(scheduler.next(undefined)?.id, node.main.id);
 });
@@ -111,16 +117,16 @@ Deno.test("scheduler: a thread that yields lets the others go first, once", () =
   loadDice(node).int = 1;
   const scheduler = new Scheduler(node.node, PLAIN);
   node.main.hasYielded = true;
-  assertEquals([scheduler.readyMain(), scheduler.next(node.main)?.tid], [
-    undefined,
-    100,
-  ]);
+  assertEquals(
+    [scheduler.readyMain(), scheduler.next(node.main)?.tid],
+    [undefined, 100],
+  );
   node.addThread();
   node.main.hasYielded = true;
-  assertEquals([scheduler.next(node.main)?.tid, node.main.hasYielded], [
-    101,
-    false,
-  ]);
+  assertEquals(
+    [scheduler.next(node.main)?.tid, node.main.hasYielded],
+    [101, false],
+  );
 });
 
 Deno.test("scheduler: a thread that is ready when the node is idle comes last", () => {
@@ -142,10 +148,10 @@ Deno.test("scheduler: with interleaving, the seed picks threads, and holds them 
   assertEquals([scheduler.next(node.main)?.tid, dice.ranges], [100, []]); // nobody could overtake it
   const [second, third] = [node.addThread(), node.addThread()];
   assertEquals([scheduler.next(second)?.tid, second.heldUntilNs], [102, 0]);
-  assertEquals([scheduler.next(node.main)?.tid, node.main.heldUntilNs], [
-    102,
-    START_NS + 2e6,
-  ]);
+  assertEquals(
+    [scheduler.next(node.main)?.tid, node.main.heldUntilNs],
+    [102, START_NS + 2e6],
+  );
   scheduler.atLock(third, breakpoints);
   assertEquals([third.heldUntilNs, dice.ranges], [START_NS + 2e6, [4, 8, 2]]);
   dice.int = 1;

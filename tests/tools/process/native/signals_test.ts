@@ -77,10 +77,13 @@ Deno.test("signals: a process's signal goes to the first thread that can take it
   assertEquals(send(10), ["kill 100 10", true]);
   node.main.wait = { ...wait, wanted: USR1 };
   assertEquals(send(10), ["tgkill 100 100 10", true]);
-  assertEquals([send(9), process.exit], [["kill 100 9", false], {
-    code: null,
-    signal: "SIGKILL",
-  }]);
+  assertEquals(
+    [send(9), process.exit],
+    [["kill 100 9", false], {
+      code: null,
+      signal: "SIGKILL",
+    }],
+  );
 });
 
 Deno.test("signals: a signal without a handler ends the process, or is unsupported if it would stop it", () => {

@@ -37,14 +37,10 @@ const SPARE = STACK_AT - 4096;
 Deno.test("spawn: a shell waits to become the program, with fixed addresses and default signals", () => {
   using kernel = new Kernel();
   assertEquals(spawn(command), PID);
-  assertEquals(kernel.spawned, [[
-    "sh",
-    "-c",
-    'echo; read _ && exec "$@"',
-    "sh",
-    "/bin/node",
-    "é",
-  ], ["A=1", "B="]]);
+  assertEquals(kernel.spawned, [
+    ["sh", "-c", 'echo; read _ && exec "$@"', "sh", "/bin/node", "é"],
+    ["A=1", "B="],
+  ]);
   seize(PID);
   assertEquals(kernel.log, [
     "personality 40000",
@@ -127,18 +123,21 @@ Deno.test("exec: the process maps the vDSO, shifts its addresses and installs th
     ].map((call) => `injected ${call}`),
   );
   assertEquals(seen, ["/vdso\0", [3, SPARE + 16], filter]);
-  assertEquals([node.task(PID).get("rip"), node.task(PID).args], [CODE_AT, [
-    0,
-    0,
-    0,
-    0,
-    0,
-    0,
-  ]]);
-  assertEquals([
-    node.memory.toString("hex", CODE_AT, CODE_AT + 8),
-    node.longs(SPARE, 5),
-  ], ["0102030405060708", [0, 0, 0, 0, 0]]);
+  assertEquals(
+    [node.task(PID).get("rip"), node.task(PID).args],
+    [CODE_AT, [
+      0,
+      0,
+      0,
+      0,
+      0,
+      0,
+    ]],
+  );
+  assertEquals(
+    [node.memory.toString("hex", CODE_AT, CODE_AT + 8), node.longs(SPARE, 5)],
+    ["0102030405060708", [0, 0, 0, 0, 0]],
+  );
 });
 
 Deno.test("exec: the process gets the node's vDSO and random bytes, and no random instructions", () => {
@@ -151,10 +150,10 @@ Deno.test("exec: the process gets the node's vDSO and random bytes, and no rando
   ) => [1, 33, 0, 25, 33, 0, 6, 33, 33, vdso, 25, A, 0, 0, 33, 1];
   node.put(STACK_AT, ...stack(1));
   prepareProcess(node.main, "/vdso");
-  assertEquals([node.longs(STACK_AT, 16), node.log.length], [
-    stack(0x7000_0000),
-    6,
-  ]);
+  assertEquals(
+    [node.longs(STACK_AT, 16), node.log.length],
+    [stack(0x7000_0000), 6],
+  );
   assertEquals(
     node.memory.subarray(A, A + 17),
     Buffer.concat([firstRandomBytes(16)], 17),

@@ -48,11 +48,10 @@ Deno.test("streams: the pipes have fixed sizes, and only Gyre's ends stop blocki
   streams.awaitShell();
   streams.stopBlocking();
   streams.releaseShell();
-  assertEquals([flagsAtRead, `${stdout.bytes}`, `${stdin.bytes}`], [
-    [0, 0, 0],
-    "x",
-    "\n",
-  ]);
+  assertEquals(
+    [flagsAtRead, `${stdout.bytes}`, `${stdin.bytes}`],
+    [[0, 0, 0], "x", "\n"],
+  );
   assertEquals(ends.map(({ file, flags }) => [file.capacity, flags]), [
     [4096, 0],
     [262_144, 1],
@@ -77,17 +76,14 @@ Deno.test("streams: input follows as the program reads, and its end comes last",
   streams.write(Buffer.from("b".repeat(4096) + "c"));
   streams.write(Buffer.from("d"));
   streams.endInput();
-  assertEquals([
-    streams.fillInput(),
-    streams.fillInput(),
-    stdin.take().length,
-    kernel.log,
-  ], [true, false, 4096, []]);
-  assertEquals([streams.fillInput(), `${stdin.take()}`, kernel.log], [
-    true,
-    "cd",
-    ["await hang-up"],
-  ]);
+  assertEquals(
+    [streams.fillInput(), streams.fillInput(), stdin.take().length, kernel.log],
+    [true, false, 4096, []],
+  );
+  assertEquals(
+    [streams.fillInput(), `${stdin.take()}`, kernel.log],
+    [true, "cd", ["await hang-up"]],
+  );
   assertEquals(streams.fillInput(), false);
   streams.close(); // the kernel rejects a second close
 });
@@ -100,11 +96,10 @@ Deno.test("streams: all output is passed on, and a thread may go on only if a pi
     stderr.add("x".repeat(err));
     return [streams.moveBytes(), ...chunks.splice(0)];
   };
-  assertEquals([move(0, 0), move(4095, 1), move(0, 4096)], [[false], [
-    false,
-    "out 4095",
-    "err 1",
-  ], [true, "err 4096"]]);
+  assertEquals(
+    [move(0, 0), move(4095, 1), move(0, 4096)],
+    [[false], [false, "out 4095", "err 1"], [true, "err 4096"]],
+  );
   assertEquals(move(65_537, 0), [true, "out 65536", "out 1"]);
   streams.endInput();
   assertEquals(move(0, 0), [true]);

@@ -66,11 +66,10 @@ test("traced guests: a program runs in the run's folder, which its log hides, an
   guest.run(0);
   guest.kill();
   guests.close();
-  assertEquals([events, kernel.ours.size, existsSync(cwd)], [
-    ["stderr in gyre-run-XXXXXX"],
-    0,
-    false,
-  ]);
+  assertEquals(
+    [events, kernel.ours.size, existsSync(cwd)],
+    [["stderr in gyre-run-XXXXXX"], 0, false],
+  );
   assertEquals(
     kernel.log.filter((line) => /^(affinity|chdir|timer_delete)/.test(line)),
     ["affinity 10", `chdir ${cwd}`, "timer_delete 8", "affinity 1000001010"],
@@ -143,10 +142,11 @@ function observe(
     return recorder as unknown as Recorder;
   };
   using _ = replaced(Recorder, { of });
-  using node = new FakeProgram(script, {}, {
-    reports: "reports",
-    pace: { busyMs: 0, interleaves },
-  });
+  using node = new FakeProgram(
+    script,
+    {},
+    { reports: "reports", pace: { busyMs: 0, interleaves } },
+  );
   node.memory.write("hi", A);
   const startNs = node.clock.ns;
   node.run();

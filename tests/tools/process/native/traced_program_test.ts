@@ -65,23 +65,22 @@ Deno.test("tracer: a program gets the handlers' results, and its output and exit
     code: 3,
     signal: null,
   }]);
-  assertEquals([
-    node.clock.ns - START_NS,
-    node.log.includes("seize 100 10009f"),
-  ], [4 * 3000, true]);
+  assertEquals(
+    [node.clock.ns - START_NS, node.log.includes("seize 100 10009f")],
+    [4 * 3000, true],
+  );
 });
 
 Deno.test("tracer: a turn ends after its calls, or 1 ms ahead of the test", () => {
   using node = new FakeProgram(busy);
-  assertEquals([node.run(11), node.clock.ns - START_NS], [
-    undefined,
-    10 * 3000,
-  ]);
-  assertEquals([node.run(9999), node.clock.ns - START_NS, node.events], [
-    undefined,
-    344 * 3000,
-    [],
-  ]);
+  assertEquals(
+    [node.run(11), node.clock.ns - START_NS],
+    [undefined, 10 * 3000],
+  );
+  assertEquals(
+    [node.run(9999), node.clock.ns - START_NS, node.events],
+    [undefined, 344 * 3000, []],
+  );
   assertEquals(node.program.isHeldUp(), true);
 });
 
@@ -105,18 +104,18 @@ Deno.test("tracer: a waiting program goes on at its timeout, with input, or afte
     yield* task.call("pause");
   }, { runtime: jvm });
   node.clock.ns = node.run()!;
-  assertEquals([node.clock.ns - START_NS, node.program.isHeldUp()], [
-    1e9 + 3000,
-    false,
-  ]);
+  assertEquals(
+    [node.clock.ns - START_NS, node.program.isHeldUp()],
+    [1e9 + 3000, false],
+  );
   assertEquals(node.run(), FOREVER);
   node.program.write(Buffer.from("hi"));
   const descriptors = node.ours.size;
   node.run();
-  assertEquals([node.ours.size, node.log.includes("await hang-up")], [
-    descriptors - 1,
-    false,
-  ]);
+  assertEquals(
+    [node.ours.size, node.log.includes("await hang-up")],
+    [descriptors - 1, false],
+  );
   node.program.askProbe();
   node.run(1);
   assertEquals(node.events, [0, 2, "hi", -4]);
@@ -214,22 +213,28 @@ Deno.test("tracer: a child inherits the filter, and a kill ends children first a
     "200/stat": statLine("S", 40),
   });
   const { program } = node;
-  assertEquals([
-    program.cpuMs(),
-    program.usage().threads,
-    program.executables().length,
-    program.coverage()?.machine,
-  ], [60, 2, 2, "traced"]);
+  assertEquals(
+    [
+      program.cpuMs(),
+      program.usage().threads,
+      program.executables().length,
+      program.coverage()?.machine,
+    ],
+    [60, 2, 2, "traced"],
+  );
   const count = (call: string) =>
     node.log.filter((line) => line.startsWith(`injected ${call}`)).length;
   assertEquals([count("openat"), count("seccomp")], [2, 1]);
   node.takeLog();
   program.kill();
-  assertEquals([node.log, node.ours.size], [[
-    "kill 200 9",
-    "kill 100 9",
-    "munmap 2 8192",
-  ], 4]);
+  assertEquals(
+    [node.log, node.ours.size],
+    [[
+      "kill 200 9",
+      "kill 100 9",
+      "munmap 2 8192",
+    ], 4],
+  );
 });
 
 Deno.test("tracer: the end of a thread wakes its joiner, and its crash ends the process", () => {
@@ -299,14 +304,14 @@ Deno.test("tracer: a breakpoint sends the program no signal, and Go's monitor ge
     INTERLEAVING,
   );
   node.run(100);
-  assertEquals([
-    node.task(PID).debugRegisters.get(848),
-    node.task(PID).delivered,
-  ], [CODE_AT + 8, []]);
-  assertEquals([node.program.coverage()?.locks, node.events.length], [
-    "stopped",
-    1,
-  ]);
+  assertEquals(
+    [node.task(PID).debugRegisters.get(848), node.task(PID).delivered],
+    [CODE_AT + 8, []],
+  );
+  assertEquals(
+    [node.program.coverage()?.locks, node.events.length],
+    ["stopped", 1],
+  );
 });
 
 Deno.test("tracer: a favoured main thread runs first, except that a write to stdout takes 1 ms", () => {
@@ -323,10 +328,13 @@ Deno.test("tracer: a favoured main thread runs first, except that a write to std
     {},
     { favoursMain: true },
   );
-  assertEquals([node.run(), node.events], [START_NS + 20 * 3000 + 1e6, [
-    "main",
-    "thread",
-  ]]);
+  assertEquals(
+    [node.run(), node.events],
+    [START_NS + 20 * 3000 + 1e6, [
+      "main",
+      "thread",
+    ]],
+  );
 });
 
 Deno.test("tracer: ticks interrupt only a blocked write, and collect threads that were killed from outside", () => {
@@ -348,11 +356,10 @@ Deno.test("tracer: ticks interrupt only a blocked write, and collect threads tha
     yield STOP.interrupted;
   });
   assertEquals(node.run()! - node.clock.ns, 20e6);
-  assertEquals([
-    node.log,
-    node.program.usage().threads,
-    node.program.isHeldUp(),
-  ], [["interrupt 100"], 1, true]);
+  assertEquals(
+    [node.log, node.program.usage().threads, node.program.isHeldUp()],
+    [["interrupt 100"], 1, true],
+  );
 });
 
 Deno.test("tracer: each process gets its runtime's signal for stacks, or that of its observer", () => {
@@ -408,10 +415,13 @@ Deno.test("tracer: a thread that never stops is interrupted, stepped, and prints
   assertThrows(() => node.run(), EndlessLoop);
   node.takeLog();
   assertEquals(node.program.askForStacks(true), true);
-  assertEquals([node.log, node.events], [[
-    "interrupt 200",
-    `tgkill 100 200 ${SIGQUIT}`,
-  ], ["continue", "step", "step", "step", "step"]]);
+  assertEquals(
+    [node.log, node.events],
+    [
+      ["interrupt 200", `tgkill 100 200 ${SIGQUIT}`],
+      ["continue", "step", "step", "step", "step"],
+    ],
+  );
 });
 
 Deno.test("tracer: a loop with system calls is preempted between two, and held up while a waiting thread prints", () => {
@@ -459,10 +469,13 @@ Deno.test("tracer: the order of threads and the random bytes come from separate 
     yield* task.call("getrandom", [A, 4]);
   });
   node.run();
-  assertEquals([node.purposes, node.memory.subarray(A, A + 4)], [[
-    "threads",
-    "entropy",
-  ], firstRandomBytes(20).subarray(16)]); // `execve` takes the first 16
+  assertEquals(
+    [node.purposes, node.memory.subarray(A, A + 4)],
+    [[
+      "threads",
+      "entropy",
+    ], firstRandomBytes(20).subarray(16)],
+  ); // `execve` takes the first 16
 });
 
 Deno.test("tracer: a refused call counts as a probe once the program has made 50 more", () => {
@@ -519,8 +532,8 @@ Deno.test("tracer: it notes the files that a node opens, without a stop that tak
     { outsideFiles },
   );
   node.run();
-  assertEquals([[...outsideFiles.written], node.clock.ns], [
-    ["/log"],
-    START_NS,
-  ]);
+  assertEquals(
+    [[...outsideFiles.written], node.clock.ns],
+    [["/log"], START_NS],
+  );
 });

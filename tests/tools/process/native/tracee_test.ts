@@ -21,11 +21,10 @@ Deno.test("tracee: memory that can't be read is 0, and address 0 is never writte
 Deno.test("tracee: registers hold large and negative numbers", () => {
   using node = new FakeNode();
   node.enter(node.main, "read", 2 ** 40 + 5, -2);
-  assertEquals([node.main.long(0), node.main.int(0), node.main.long(1)], [
-    2 ** 40 + 5,
-    5,
-    -2,
-  ]);
+  assertEquals(
+    [node.main.long(0), node.main.int(0), node.main.long(1)],
+    [2 ** 40 + 5, 5, -2],
+  );
 });
 
 Deno.test("tracee: a wait outlasts ticks, but fails for a thread that is no child", () => {
@@ -33,11 +32,10 @@ Deno.test("tracee: a wait outlasts ticks, but fails for a thread that is no chil
   node.task(PID).script = (function* () {
     yield* [undefined, undefined, undefined, STOP.trap];
   })();
-  assertEquals([
-    node.main.tryWait(),
-    node.main.tryCollect(),
-    node.main.waitFully(),
-  ], [undefined, false, STOP.trap]);
+  assertEquals(
+    [node.main.tryWait(), node.main.tryCollect(), node.main.waitFully()],
+    [undefined, false, STOP.trap],
+  );
   assertThrows(() => new Tracee(5).tryWait(), Error, "can't wait for thread 5");
 });
 
@@ -51,10 +49,10 @@ Deno.test("tasks: the end of a process has its code or its signal, and signals i
   const end = (status: number) => {
     const { process } = node.addChild();
     node.tasks.ended(process, status);
-    assertEquals([hasLeft(process), node.main.process.hasSignals], [
-      true,
-      true,
-    ]);
+    assertEquals(
+      [hasLeft(process), node.main.process.hasSignals],
+      [true, true],
+    );
     return process.exit;
   };
   assertEquals(end(3 << 8), { code: 3, signal: null });
@@ -77,10 +75,13 @@ Deno.test("tasks: a kill collects the first thread last, and frees all descripto
   })();
   node.tasks.kill(process);
   assertEquals(node.log.slice(0, 2), ["kill 100 9", "2 threads"]);
-  assertEquals([
-    node.tasks.threads.map(({ id }) => id),
-    second.isGone,
-    process.exit?.signal,
-  ], [[child.id], true, "SIGKILL"]);
+  assertEquals(
+    [
+      node.tasks.threads.map(({ id }) => id),
+      second.isGone,
+      process.exit?.signal,
+    ],
+    [[child.id], true, "SIGKILL"],
+  );
   assertEquals(node.copies, 0); // the child's pidfd in place of its parent's
 });

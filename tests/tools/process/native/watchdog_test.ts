@@ -38,10 +38,10 @@ Deno.test("watchdog: a thread may compute for 5 s of CPU time", () => {
   using kernel = new Kernel();
   const tick = watch(kernel);
   assertEquals(readStat("100"), { state: "", cpuMs: 0 });
-  assertEquals([
-    tick("R", { cpuMs: 9000 }),
-    tick("R", { cpuMs: 14_000, call: 1 }),
-  ], [false, false]);
+  assertEquals(
+    [tick("R", { cpuMs: 9000 }), tick("R", { cpuMs: 14_000, call: 1 })],
+    [false, false],
+  );
   const error = assertThrows(
     () => tick("R", { cpuMs: 14_020 }),
     EndlessLoop,

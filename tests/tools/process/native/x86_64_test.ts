@@ -47,12 +47,10 @@ Deno.test("the time stamp counter is split over two registers, and rdtscp report
       Number(registers.getBigUint64(at, true))
     );
   };
-  assertEquals([emulate("0f3190"), emulate("0f01f990")], [[6, 5, 7, 2], [
-    6,
-    5,
-    0,
-    3,
-  ]]);
+  assertEquals(
+    [emulate("0f3190"), emulate("0f01f990")],
+    [[6, 5, 7, 2], [6, 5, 0, 3]],
+  );
 });
 
 Deno.test("a random instruction can fill any register, also with 16 bits, and keeps the other flags", () => {

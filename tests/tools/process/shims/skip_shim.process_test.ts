@@ -62,11 +62,14 @@ posixTest(
     const { bin, args, env, warning } = pyenv.resolve(undefined, ["a"], {
       OWN: "1",
     });
-    assertEquals([bin, args, warning], [
-      pyenv.at("versions/usual"),
-      [pyenv.at("project/node.py"), "a"],
-      undefined,
-    ]);
+    assertEquals(
+      [bin, args, warning],
+      [
+        pyenv.at("versions/usual"),
+        [pyenv.at("project/node.py"), "a"],
+        undefined,
+      ],
+    );
     // A shell drops this variable of `deno task`.
     const { "?": _, ...changed } = env ?? {};
     assertEquals(changed, { OWN: "1", VERSION: "usual", REMOVED: undefined });
@@ -176,20 +179,20 @@ posixTest("shims: a user's wrapper is never skipped, and not even run", () => {
     "rm data\n";
   for (const text of [work, afterManager]) {
     using pyenv = install({ "shims/python3": text });
-    assertEquals([pyenv.resolve().bin, pyenv.calls()], [
-      pyenv.at("project/node.py"),
-      0,
-    ]);
+    assertEquals(
+      [pyenv.resolve().bin, pyenv.calls()],
+      [pyenv.at("project/node.py"), 0],
+    );
   }
   using pyenv = install({
     "project/run": work,
     "project/python3": shimOf("pyenv"),
   });
   for (const wrapper of ["project/run", "project/python3"]) {
-    assertEquals([pyenv.resolve(wrapper).bin, pyenv.calls()], [
-      pyenv.at(wrapper),
-      0,
-    ]);
+    assertEquals(
+      [pyenv.resolve(wrapper).bin, pyenv.calls()],
+      [pyenv.at(wrapper), 0],
+    );
   }
 });
 
@@ -246,10 +249,10 @@ posixTest(
     const python = uv.at("versions/usual");
     const start = (...args: string[]) => {
       const program = resolveProgram("uv", args, { PYTHONPATH: "/own" });
-      assertEquals([program.bin, program.env?.["PYTHONPATH"]], [
-        python,
-        "/own",
-      ]);
+      assertEquals(
+        [program.bin, program.env?.["PYTHONPATH"]],
+        [python, "/own"],
+      );
       return program.args;
     };
     assertEquals(start("run", relative(".", script), "-m"), [script, "-m"]);

@@ -113,11 +113,10 @@ test("wasi calls: a lock asks the test in an experiment, and the seed with inter
     { asksAtLocks: true },
     (channel) => channel.set(Value.holdNs, 9),
   );
-  assertEquals([
-    asked.result,
-    asked.channel.get(Value.place),
-    asked.channel.turns,
-  ], [9, 5, [Turn.atLock]]);
+  assertEquals(
+    [asked.result, asked.channel.get(Value.place), asked.channel.turns],
+    [9, 5, [Turn.atLock]],
+  );
   const holds = (launch: Partial<Launch>) =>
     new Set(
       [1, 2, 3, 4, 5, 6].map((seed) => run(lock, { seed, ...launch })).map((
@@ -140,17 +139,20 @@ test("wasi calls: a program in place of a native one gets its id and its variabl
     new Scheduler(channel),
     () => memory.buffer,
   );
-  assertEquals([
-    calls.getpid(),
-    calls.getenv(0, 4, 4, 3),
-    `${memory.subarray(4, 8)}`,
-    calls.getenv(8, 11, 0, 0),
-  ], [77, 5, "ét.", -1]);
+  assertEquals(
+    [
+      calls.getpid(),
+      calls.getenv(0, 4, 4, 3),
+      `${memory.subarray(4, 8)}`,
+      calls.getenv(8, 11, 0, 0),
+    ],
+    [77, 5, "ét.", -1],
+  );
   calls.dial(0, 4);
-  assertEquals([`${Buffer.from(channel.dialled.read())}`, channel.turns], [
-    "NAME",
-    [Turn.full],
-  ]);
+  assertEquals(
+    [`${Buffer.from(channel.dialled.read())}`, channel.turns],
+    ["NAME", [Turn.full]],
+  );
   assertEquals(
     ["gyre.getenv", "gyre.hold", "other.getenv"].map((name) =>
       replacesNative(compile([call("sched_yield"), call(name)]))
@@ -164,14 +166,17 @@ test("wasi calls: the environment is constant, except for the test's own variabl
     call("environ_sizes_get", 8, 12),
     call("environ_get", 100, DATA_AT),
   ], { env: { A: "é" } });
-  assertEquals([int(8), memory.toString("utf8", DATA_AT, DATA_AT + int(12))], [
-    4,
-    "HOME=/tmp\0PWD=/tmp\0TMPDIR=/tmp\0A=é\0",
-  ]);
-  assertEquals([
-    run(call("proc_exit", 259)).exitCode,
-    run(call("clock_res_get", 0, 8)).int(8),
-  ], [3, 1]);
+  assertEquals(
+    [int(8), memory.toString("utf8", DATA_AT, DATA_AT + int(12))],
+    [4, "HOME=/tmp\0PWD=/tmp\0TMPDIR=/tmp\0A=é\0"],
+  );
+  assertEquals(
+    [
+      run(call("proc_exit", 259)).exitCode,
+      run(call("clock_res_get", 0, 8)).int(8),
+    ],
+    [3, 1],
+  );
 });
 
 test("wasi calls: one reading or poll fails when the test asks for stacks, or else the 101st write", () => {
@@ -213,11 +218,10 @@ test("wasi calls: a poll of another descriptor ends at once, with an error if th
       int(EVENTS_AT + 24),
     ];
   };
-  assertEquals([pollOf(1, STDIN), pollOf(2, STDIN), pollOf(1, 9)], [
-    [7, 0, 1, 3, 0],
-    [7, 0, 2, 0, 0],
-    [7, BADF, 1, 0, 0],
-  ]);
+  assertEquals(
+    [pollOf(1, STDIN), pollOf(2, STDIN), pollOf(1, 9)],
+    [[7, 0, 1, 3, 0], [7, 0, 2, 0, 0], [7, BADF, 1, 0, 0]],
+  );
   assertEquals(run(call("poll_oneoff", 0, 0, 0, 0)).result, INVAL);
 });
 
@@ -238,20 +242,20 @@ test("wasi calls: open files and memory are measured, and the size of stdin coun
     {},
     (channel) => channel.set(Value.reports, 6),
   );
-  assertEquals([channel.get(Value.openFiles), channel.get(Value.memoryBytes)], [
-    2,
-    2 ** 20,
-  ]);
+  assertEquals(
+    [channel.get(Value.openFiles), channel.get(Value.memoryBytes)],
+    [2, 2 ** 20],
+  );
   assertEquals([int(232), int(332), int(402)], [6, 0, 4]);
 });
 
 test("wasi calls: /dev has the streams, random bytes from the seed, and a sink", () => {
   const random = new Random(1, "devices");
   const { memory } = run([open("dev/urandom"), read(FILE)]);
-  assertEquals([...memory.subarray(DATA_AT, DATA_AT + 2)], [
-    random.int(256),
-    random.int(256),
-  ]);
+  assertEquals(
+    [...memory.subarray(DATA_AT, DATA_AT + 2)],
+    [random.int(256), random.int(256)],
+  );
   assertEquals(run([open("dev/null"), print(FILE, "abc")]).int(RESULT_AT), 3);
   assertEquals(run([open("dev/null"), read(FILE)]).int(RESULT_AT), 0);
   assertEquals(
@@ -371,9 +375,12 @@ test("wasi disk: writes count against the limit", () => {
 
 test("wasi calls: a stream accepts flags", () => {
   const stdin = new Input(new Scheduler(new Channel()));
-  assertEquals([
-    stdin.fd_fdstat_set_flags(4),
-    stdin.fd_fdstat_get().ret,
-    stdin.awaitInput(),
-  ], [0, 0, false]);
+  assertEquals(
+    [
+      stdin.fd_fdstat_set_flags(4),
+      stdin.fd_fdstat_get().ret,
+      stdin.awaitInput(),
+    ],
+    [0, 0, false],
+  );
 });

@@ -40,20 +40,16 @@ test("wasi thread: it is ended 5 s after its last system call, and not used agai
     EndlessLoop,
     "computes for 5 s without a system call",
   );
-  assertEquals([error.nextStep, waited.ms, thread.isRunning], [
-    "advice",
-    12_000,
-    false,
-  ]);
+  assertEquals(
+    [error.nextStep, waited.ms, thread.isRunning],
+    ["advice", 12_000, false],
+  );
   thread.kill();
   assertEquals(waited.ms, 12_000);
   thread.release();
   await Thread.prepare();
   const next = Thread.take();
-  assertEquals([next === thread, next.isRunning], [
-    false,
-    false,
-  ]);
+  assertEquals([next === thread, next.isRunning], [false, false]);
   next.release();
   assert(Thread.take() === next);
   next.release();
@@ -81,9 +77,8 @@ test("wasi channel: a program passes its turn and waits, and a late notification
   using _ = replaced<object>(Atomics, { wait });
   assertEquals(channel.waitWhile(Turn.starting, 1), false);
   new Scheduler(channel).wait(7);
-  assertEquals([results, channel.turn, channel.get(Value.untilNs)], [
-    [],
-    Turn.program,
-    7,
-  ]);
+  assertEquals(
+    [results, channel.turn, channel.get(Value.untilNs)],
+    [[], Turn.program, 7],
+  );
 });

@@ -83,17 +83,20 @@ function withGuests<T>(
     const started: Guest[] = [];
     const start: Start = ({ seed = 1, experiment, ...options } = {}) => {
       const clock = new NodeClock(Date.UTC(2024, 0, 1));
-      const guest = guests.create({ file, ...options }, {
-        clock,
-        experiment,
-        processId: firstProcessId(0, started.length),
-        variant: drawVariant(seed, started.length, false),
-        random: (purpose) => new Random(seed, purpose),
-        output: (bytes) => seen.stdout = Buffer.concat([seen.stdout, bytes]),
-        log: (bytes) => seen.stderr += new TextDecoder().decode(bytes),
-        refused() {},
-        exited: (exit) => seen.exit = exit,
-      });
+      const guest = guests.create(
+        { file, ...options },
+        {
+          clock,
+          experiment,
+          processId: firstProcessId(0, started.length),
+          variant: drawVariant(seed, started.length, false),
+          random: (purpose) => new Random(seed, purpose),
+          output: (bytes) => seen.stdout = Buffer.concat([seen.stdout, bytes]),
+          log: (bytes) => seen.stderr += new TextDecoder().decode(bytes),
+          refused() {},
+          exited: (exit) => seen.exit = exit,
+        },
+      );
       const seen: Observed = { guest, clock, stdout: Buffer.of(), stderr: "" };
       started.push(guest);
       return seen;
@@ -194,10 +197,10 @@ test("wasi: a program doesn't get the unread input of an earlier one", async () 
 test("wasi: a program that never waits stops after its system calls", () =>
   withGuests(forever(print(STDOUT, "x")), (start) => {
     const node = start();
-    assertEquals([node.guest.run(3), node.guest.run(2)], [
-      undefined,
-      undefined,
-    ]);
+    assertEquals(
+      [node.guest.run(3), node.guest.run(2)],
+      [undefined, undefined],
+    );
     assertEquals(String(node.stdout), "xxxxx");
   }));
 
@@ -300,10 +303,10 @@ test("wasi: the numbers of files don't depend on earlier tests", async () => {
 
 test("wasi: an exit has its code, and a trap is logged with its place", async () => {
   const exited = await runOnce([print(STDERR, "bye"), call("proc_exit", 3)]);
-  assertEquals([exited.exit, exited.stderr], [
-    { code: 3, signal: null },
-    "bye",
-  ]);
+  assertEquals(
+    [exited.exit, exited.stderr],
+    [{ code: 3, signal: null }, "bye"],
+  );
   const trapped = await runOnce(TRAP);
   assertEquals(trapped.exit, { code: null, signal: "SIGABRT" });
   match(trapped.stderr, /^RuntimeError: unreachable\n +at .*wasm-function/m);

@@ -61,12 +61,10 @@ Deno.test("wasi guest: an experiment holds up a goroutine, stalls the node, or h
     assertEquals(seen, [1, { file: "", site: 0, stack: [77] }, "Go"]);
     return [channel.get(Value.holdNs), delayNs];
   };
-  assertEquals([act("hold"), act("stall"), act("print"), act(undefined)], [
-    [500, 0],
-    [0, 500],
-    [-2, 0],
-    [0, 0],
-  ]);
+  assertEquals(
+    [act("hold"), act("stall"), act("print"), act(undefined)],
+    [[500, 0], [0, 500], [-2, 0], [0, 0]],
+  );
 });
 
 Deno.test("wasi guest: an address is refused after the output that came before it", () => {
@@ -100,11 +98,10 @@ Deno.test("wasi guest: it reports its resources and its holds, and counts reques
   guest.askProbe();
   channel.set(Value.memoryBytes, 7);
   channel.set(Value.openFiles, 3);
-  assertEquals([
-    guest.coverage().locks,
-    channel.get(Value.reports),
-    guest.usage(),
-  ], ["stopped", 2, { bytes: 7, threads: 1, files: 3 }]);
+  assertEquals(
+    [guest.coverage().locks, channel.get(Value.reports), guest.usage()],
+    ["stopped", 2, { bytes: 7, threads: 1, files: 3 }],
+  );
 });
 
 Deno.test("wasi guest: stacks end with a mark, if the program has taken the failure that asks for them", () => {
@@ -150,9 +147,8 @@ Deno.test("wasi guest: its CPU time is that of the process, but at most the real
     clock.skip(realMs);
     return guest.cpuMs();
   };
-  assertEquals([measure(0, 1000), measure(10, 3000), measure(10, 50_000)], [
-    0,
-    4,
-    14,
-  ]);
+  assertEquals(
+    [measure(0, 1000), measure(10, 3000), measure(10, 50_000)],
+    [0, 4, 14],
+  );
 });

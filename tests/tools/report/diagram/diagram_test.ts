@@ -69,12 +69,15 @@ Deno.test("sequence: a delayed arrow ends before its receiver, and says why", ()
 });
 
 Deno.test("sequence: an arrow has a direction, and a lost one ends before its receiver", () => {
-  const { text } = sequence([
-    arrow(1, "n0", "n1", { isLost: true }),
-    arrow(2, "n1", "n0", { isReply: true, atMs: 1000 }),
-    arrow(3, "n1", "n0", { isLost: true }),
-    arrow(4, "n1", "n1", { operation: 1 }),
-  ], []);
+  const { text } = sequence(
+    [
+      arrow(1, "n0", "n1", { isLost: true }),
+      arrow(2, "n1", "n0", { isReply: true, atMs: 1000 }),
+      arrow(3, "n1", "n0", { isLost: true }),
+      arrow(4, "n1", "n1", { operation: 1 }),
+    ],
+    [],
+  );
   assertEquals(all(text, /class="arrow (.*?)" style="(.*?)"/g), [
     "right  lost left:25%;width:25.0%",
     "left reply  left:25%;width:50.0%",

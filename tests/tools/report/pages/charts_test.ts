@@ -176,9 +176,12 @@ Deno.test("figures: stable latency is defined if the table shows it", () => {
   const isDefined = (run: object) =>
     figuresPane({ limits: [], ...run } as unknown as Summary).text
       .includes(STABLE_LATENCY);
-  assertEquals([
-    isDefined({ figures }),
-    isDefined({ figures: FIGURES }),
-    isDefined({ figures, traffic: { types: [] } }),
-  ], [true, false, false]);
+  assertEquals(
+    [
+      isDefined({ figures }),
+      isDefined({ figures: FIGURES }),
+      isDefined({ figures, traffic: { types: [] } }),
+    ],
+    [true, false, false],
+  );
 });

@@ -35,10 +35,10 @@ async function reportAbout(text: string, outlet: typeof OUTLETS[string]) {
     (node) => () => outlet(text, node),
   );
   const logs = new TimedLogs([{ atMs: 1, node: "n0", text: `error: ${text}` }]);
-  const page = await reportOf({ result, options, summary }, {
-    invocation,
-    logs,
-  });
+  const page = await reportOf(
+    { result, options, summary },
+    { invocation, logs },
+  );
   const [, recording = ""] = /id="recording">([^<]*)/.exec(page) ?? [];
   return page + (recording && gunzipSync(Buffer.from(recording, "base64")));
 }

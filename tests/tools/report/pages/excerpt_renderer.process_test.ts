@@ -86,13 +86,18 @@ Deno.test("a selected message shows its times, and why it has no code", async ()
     views.map(({ text }) =>
       text.match(/(?<=class="soft">).*?(?=<)/g)?.slice(0, 2)
     ),
-    [["sent during the set-up", "c1 is a client of the test, not your code."], [
-      "sent at 2.000 s, arrived at 2.500 s",
-      "lin-kv is a service of the test, not your code.",
-    ], [
-      "sent at 3.000 s, lost",
-      "Gyre doesn't know which line sent this message.",
-    ], ["sent at 4.000 s, never arrived", ""]],
+    [
+      ["sent during the set-up", "c1 is a client of the test, not your code."],
+      [
+        "sent at 2.000 s, arrived at 2.500 s",
+        "lin-kv is a service of the test, not your code.",
+      ],
+      [
+        "sent at 3.000 s, lost",
+        "Gyre doesn't know which line sent this message.",
+      ],
+      ["sent at 4.000 s, never arrived", ""],
+    ],
   );
   assertEquals(
     style.split("}")[0],

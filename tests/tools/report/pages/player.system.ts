@@ -396,10 +396,10 @@ inPage(
     await page.addInitScript(`localStorage.setItem("gyre theme", '"light"')`);
     const player = await open(page, recordingOf(1));
     for (
-      const [colorScheme, ground] of [["dark", "rgb(13, 18, 27)"], [
-        "light",
-        "rgb(243, 245, 249)",
-      ]] as const
+      const [colorScheme, ground] of [
+        ["dark", "rgb(13, 18, 27)"],
+        ["light", "rgb(243, 245, 249)"],
+      ] as const
     ) {
       await page.emulateMedia({ colorScheme });
       await player.locator(`:root[data-theme=${colorScheme}]`).waitFor();

@@ -61,10 +61,10 @@ Deno.test("player: a message without a type can be drawn", async () => {
 });
 
 Deno.test("player: a client is beside the node that it asks", async () => {
-  const trace = toTraceLines([
-    message(1, "c7", "n2", {}),
-    message(2, "c8", "n0", {}),
-  ], []);
+  const trace = toTraceLines(
+    [message(1, "c7", "n2", {}), message(2, "c8", "n0", {})],
+    [],
+  );
   const nodes = ["n0", "n1", "n2"];
   const recorded = new RecordedSession({ nodes, trace, startMs: 0 });
   const { homes } = await recorded.load();

@@ -22,11 +22,10 @@ const logsAt = (...times: number[]) =>
 Deno.test("recording: a run of up to 20,000 messages is whole, with all its logs", () => {
   const logs = logsAt(-5, 99_999);
   const recording = record(runOf(20_000), logs, 3000);
-  assertEquals([recording.messages.length, recording.range, recording.logs], [
-    20_000,
-    undefined,
-    logs,
-  ]);
+  assertEquals(
+    [recording.messages.length, recording.range, recording.logs],
+    [20_000, undefined, logs],
+  );
 });
 
 Deno.test("recording: a longer run begins a second before the failure, and has only the logs of that time", () => {
@@ -54,11 +53,10 @@ Deno.test("recording: secrets are hidden in messages, labels and the lines of ea
   const blamed = new Map([[run.messages[0]!, "not sesame"]]);
   const hidden = hideInRecording(record(run, logs, 0, blamed), hider);
   const { dest, line, blame } = hidden.messages[0]!;
-  assertEquals([dest, line, blame], [
-    "[hidden]",
-    '{"body":{"a":"[hidden]","c":1.0}}',
-    "not [hidden]",
-  ]);
+  assertEquals(
+    [dest, line, blame],
+    ["[hidden]", '{"body":{"a":"[hidden]","c":1.0}}', "not [hidden]"],
+  );
   assertEquals(hidden.logs.map(({ text }) => text), [
     "[hidden]",
     "other",

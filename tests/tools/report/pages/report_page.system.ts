@@ -113,10 +113,10 @@ Deno.test({
         );
         // Playwright can't turn JavaScript off in Firefox.
         if (!isFirefox) doesNotMatch(text, /Copy/);
-        assertEquals([await page.marked(), await page.marked("unused")], [[5], [
-          10,
-          11,
-        ]]);
+        assertEquals(
+          [await page.marked(), await page.marked("unused")],
+          [[5], [10, 11]],
+        );
         doesNotMatch(report, /SECRET/);
         await page.locator(".step", { hasText: "read_ok" }).click();
         assertEquals(await page.locator(".line.blamed:visible").count(), 1);
@@ -129,10 +129,10 @@ Deno.test({
       async () => {
         await using page = await open(report);
         await page.locator(".step", { hasText: "broadcast_ok" }).click();
-        assertEquals([await page.marked(), await page.marked("unused")], [
-          [6],
-          [],
-        ]);
+        assertEquals(
+          [await page.marked(), await page.marked("unused")],
+          [[6], []],
+        );
         await page.locator(".step", { hasText: "operation" }).first().click();
         assertEquals(await page.marked(), []);
         match(
@@ -140,10 +140,10 @@ Deno.test({
           /"type":"broadcast"[^]*is a client/,
         );
         await page.getByText("Back to the failure").click();
-        assertEquals([await page.marked(), await page.marked("unused")], [[5], [
-          10,
-          11,
-        ]]);
+        assertEquals(
+          [await page.marked(), await page.marked("unused")],
+          [[5], [10, 11]],
+        );
       },
     );
 
@@ -253,10 +253,10 @@ Deno.test({
         [HOSTILE]: HOSTILE,
       });
       const crash = { node: "n0", atMs: 0, how: HOSTILE, text: HOSTILE };
-      const stack = [{ file, line: 5, name: HOSTILE }, {
-        file: HOSTILE,
-        line: 1,
-      }];
+      const stack = [
+        { file, line: 5, name: HOSTILE },
+        { file: HOSTILE, line: 1 },
+      ];
       const crashed = {
         ...tested.result,
         outcome: "failed",
@@ -359,11 +359,14 @@ Deno.test({
       const route = { value: 5, totalMs: 5000, hops };
       const traffic = { types: [{ type: "tell", count: 1 }], slowest: route };
       const summary = { ...tested.summary, traffic: traffic as never };
-      const staleRead = testOn(["-w", "lin-kv"], [
-        { f: "write", key: 0, value: "long ".repeat(9) },
-        { f: "write", key: 0, value: 2 },
-        { f: "read", key: 0, result: "long ".repeat(9) },
-      ]);
+      const staleRead = testOn(
+        ["-w", "lin-kv"],
+        [
+          { f: "write", key: 0, value: "long ".repeat(9) },
+          { f: "write", key: 0, value: 2 },
+          { f: "read", key: 0, result: "long ".repeat(9) },
+        ],
+      );
       const reports = [
         [await reportOf({ ...tested, summary }), 3],
         [await reportOf(staleRead), 1],

@@ -68,13 +68,17 @@ Deno.test("of 25 nodes, the diagram has the one that lacks a value, a few sender
     ...{ kind: "partition", fromUs: 0, untilUs: 800_000, nodes: [] },
     drops: { n24: ids.slice(0, 24), n20: ["n24"] },
   };
-  const tested = testOn(["3d"], [
-    { f: "add", value: 7, invokedAt: 100, completedAt: 101 },
-    ...ids.map((node) => ({
-      ...{ f: "read", node, final: true, invokedAt: 900, completedAt: 901 },
-      result: node === "n24" ? [] : [7],
-    })),
-  ], { messages, messageCount: messages.length, causedFaults: [partition] });
+  const tested = testOn(
+    ["3d"],
+    [
+      { f: "add", value: 7, invokedAt: 100, completedAt: 101 },
+      ...ids.map((node) => ({
+        ...{ f: "read", node, final: true, invokedAt: 900, completedAt: 901 },
+        result: node === "n24" ? [] : [7],
+      })),
+    ],
+    { messages, messageCount: messages.length, causedFaults: [partition] },
+  );
   const focus = focusOf(tested.result, tested.summary.diagnosis);
   assertEquals(focus.lanes.toSorted(), ["c1", "n0", "n1", "n2", "n24", "n3"]);
   assertEquals(focus.startMs, 100);
@@ -101,10 +105,16 @@ Deno.test("a partition is drawn if it began while the lost message was in flight
     ...{ kind: "partition", nodes: [], drops: { n1: ["n0"] } },
     ...{ fromUs: ms * 1000, untilUs: ms * 2000 },
   }));
-  const html = await reportOf(testOn(["3c"], [
-    { f: "add", value: 7 },
-    { f: "read", node: "n1", final: true, result: [], invokedAt: 20_000 },
-  ], { messages, messageCount: messages.length, causedFaults }));
+  const html = await reportOf(
+    testOn(
+      ["3c"],
+      [
+        { f: "add", value: 7 },
+        { f: "read", node: "n1", final: true, result: [], invokedAt: 20_000 },
+      ],
+      { messages, messageCount: messages.length, causedFaults },
+    ),
+  );
   assertEquals(rowsOf(html).slice(1), [
     "tell message 7 lost",
     "partition: n1 hears nothing from n0",
@@ -122,10 +132,14 @@ Deno.test("a lost value is drawn on its way from the client to the node that los
     sent(3, "n1", "n2", tell),
     { ...last, lost: "partition" },
   ];
-  const { result } = testOn(["3c"], [
-    { f: "add", value: 7 },
-    { f: "read", node: "n3", final: true, result: [], invokedAt: 9000 },
-  ], { messages, messageCount: messages.length });
+  const { result } = testOn(
+    ["3c"],
+    [
+      { f: "add", value: 7 },
+      { f: "read", node: "n3", final: true, result: [], invokedAt: 9000 },
+    ],
+    { messages, messageCount: messages.length },
+  );
   assertEquals(
     diagnosed(result).diagnosis.story.arrows.map(({ m }) => m),
     [0, 3, 4, 5],
@@ -133,10 +147,10 @@ Deno.test("a lost value is drawn on its way from the client to the node that los
 });
 
 Deno.test("an overdue reply is drawn as rejected output, because it is not among the messages", async () => {
-  const [echo, ok] = [{ type: "echo", msg_id: 1 }, {
-    type: "echo_ok",
-    in_reply_to: 1,
-  }];
+  const [echo, ok] = [
+    { type: "echo", msg_id: 1 },
+    { type: "echo_ok", in_reply_to: 1 },
+  ];
   const messages = [
     sent(0, "c1", "n0", echo),
     sent(1, "c3", "n0", echo),
@@ -149,14 +163,18 @@ Deno.test("an overdue reply is drawn as rejected output, because it is not among
     nodes: ["n0"],
     goneClient: "c1",
   };
-  const tested = testOn(["1"], [{
-    f: "echo",
-    status: "info",
-    unanswered: "timeout",
-  }], {
-    ...{ messages, messageCount: messages.length },
-    rejections: [{ ...fault, nodes: ["n0"], text: "gone", line, atUs }],
-  });
+  const tested = testOn(
+    ["1"],
+    [{
+      f: "echo",
+      status: "info",
+      unanswered: "timeout",
+    }],
+    {
+      ...{ messages, messageCount: messages.length },
+      rejections: [{ ...fault, nodes: ["n0"], text: "gone", line, atUs }],
+    },
+  );
   const html = await reportOf(tested);
   assertStringIncludes(html, "only when the next one came");
   match(
@@ -190,14 +208,20 @@ Deno.test("a race shows both requests, the wait and its line", async () => {
     // The clocks of a wait and of a message differ by a µs.
     waits: [{ fromMs: 0.2, untilMs: 0.9 }, { fromMs: 11, untilMs: 25.001 }],
   };
-  const html = await reportOf(testOn(["2"], [
-    generate("c3", 1, 0, 1),
-    generate("c1", 2, 10, 25),
-    generate("c2", 2, 12, 13),
-  ], {
-    ...{ messages, messageCount: messages.length, isShort: true },
-    threadSwitch: { unit: "thread", place },
-  }));
+  const html = await reportOf(
+    testOn(
+      ["2"],
+      [
+        generate("c3", 1, 0, 1),
+        generate("c1", 2, 10, 25),
+        generate("c2", 2, 12, 13),
+      ],
+      {
+        ...{ messages, messageCount: messages.length, isShort: true },
+        threadSwitch: { unit: "thread", place },
+      },
+    ),
+  );
   assertEquals(rowsOf(html), [
     "generate operation 1",
     "a thread waits 14 ms at next",
@@ -219,12 +243,16 @@ Deno.test("a race that only a final read reveals shows the requests during the w
     frames: [],
     waits: [{ fromMs: 11, untilMs: 20 }],
   };
-  const { result } = testOn(["4"], [
-    { f: "add", value: 1 },
-    { f: "add", value: 1, process: "c2.0", invokedAt: 10, completedAt: 20 },
-    { f: "add", value: 1, process: "c3.0", invokedAt: 12, completedAt: 13 },
-    { f: "read", result: 2, final: true, invokedAt: 900, completedAt: 901 },
-  ], { messages, isShort: true, threadSwitch: { unit: "thread", place } });
+  const { result } = testOn(
+    ["4"],
+    [
+      { f: "add", value: 1 },
+      { f: "add", value: 1, process: "c2.0", invokedAt: 10, completedAt: 20 },
+      { f: "add", value: 1, process: "c3.0", invokedAt: 12, completedAt: 13 },
+      { f: "read", result: 2, final: true, invokedAt: 900, completedAt: 901 },
+    ],
+    { messages, isShort: true, threadSwitch: { unit: "thread", place } },
+  );
   assertEquals(
     diagnosed(result).diagnosis.story.arrows.map(({ src }) => src),
     ["c2", "c3"],
@@ -274,10 +302,16 @@ Deno.test("a shrunken run without a cause in its messages shows its lost ones", 
       () => sent(0.6, "n0", "n1", { type: "ping" }),
     ),
   ];
-  const html = await reportOf(testOn(["4"], [
-    { f: "add", value: 4, node: "n1" },
-    { f: "read", result: 0, final: true },
-  ], { messages, messageCount: messages.length, isShort: true }));
+  const html = await reportOf(
+    testOn(
+      ["4"],
+      [
+        { f: "add", value: 4, node: "n1" },
+        { f: "read", result: 0, final: true },
+      ],
+      { messages, messageCount: messages.length, isShort: true },
+    ),
+  );
   assertEquals(rowsOf(html), ["add delta 4 operation 0", "inc delta 4 lost"]);
 });
 
@@ -295,10 +329,22 @@ Deno.test("the diagram says if it leaves out faults", async () => {
       drops: {},
     }
   ));
-  const html = await reportOf(testOn(["3a"], [
-    { f: "add", value: 7 },
-    { f: "read", result: [], final: true, invokedAt: 9000, completedAt: 9001 },
-  ], { messages, messageCount: messages.length, causedFaults }));
+  const html = await reportOf(
+    testOn(
+      ["3a"],
+      [
+        { f: "add", value: 7 },
+        {
+          f: "read",
+          result: [],
+          final: true,
+          invokedAt: 9000,
+          completedAt: 9001,
+        },
+      ],
+      { messages, messageCount: messages.length, causedFaults },
+    ),
+  );
   assertEquals(rowsOf(html).slice(-5, -1), [
     "Gyre kills n0",
     "n0 restarts",
@@ -368,12 +414,16 @@ Deno.test("a flood shows the request, and the message that comes again and again
 });
 
 Deno.test("a pass has its figures beside the limits, and says what it did not check", async () => {
-  const tested = testOn(["3d"], [
-    { f: "add", value: 7 },
-    ...Array.from({ length: 25 }, (_, i) => (
-      { f: "read", result: [7], final: true, node: `n${i}` }
-    )),
-  ], { messagesBetweenNodes: 12 * 26 });
+  const tested = testOn(
+    ["3d"],
+    [
+      { f: "add", value: 7 },
+      ...Array.from({ length: 25 }, (_, i) => (
+        { f: "read", result: [7], final: true, node: `n${i}` }
+      )),
+    ],
+    { messagesBetweenNodes: 12 * 26 },
+  );
   const html = await reportOf(tested);
   match(html, /class="card verdict valid"[^]*>passed</);
   const [figures, unchecked] = textsOf(html, "section", "card pane");
@@ -386,11 +436,10 @@ Deno.test("a pass has its figures beside the limits, and says what it did not ch
 });
 
 Deno.test("a missed limit is named, and a run with a partition has checked that", async () => {
-  const steps = [{ f: "add", value: 7 }, {
-    f: "read",
-    result: [7],
-    final: true,
-  }];
+  const steps = [
+    { f: "add", value: 7 },
+    { f: "read", result: [7], final: true },
+  ];
   const over = await reportOf(
     testOn(["3d"], steps, { messagesBetweenNodes: 90 }),
   );

@@ -6,11 +6,14 @@ import { quotedForSh, quotedForWindows } from "../../../../lib/util/shell.ts";
 import { testOn } from "../../../support/report/test_on.ts";
 
 Deno.test("for older runs, the list reads the program, the kind of run and the challenge from the command", () => {
-  const { summary } = testOn(["-w", "echo"], [{
-    f: "echo",
-    value: 1,
-    result: 1,
-  }]);
+  const { summary } = testOn(
+    ["-w", "echo"],
+    [{
+      f: "echo",
+      value: 1,
+      result: 1,
+    }],
+  );
   const cells = (command: string) => {
     const results = { ...summary, command, text: [] };
     const html = runsPage([{

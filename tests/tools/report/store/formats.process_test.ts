@@ -39,16 +39,14 @@ const RESULT = {
     completedAt: 2,
   }],
   causedFaults: [{ kind: "kill", nodes: ["n1"], fromUs: 1000, untilUs: 4000 }],
-  rejections: [{ atUs: 1000, nodes: ["n0"], line: "oops" }, {
-    nodes: ["n0"],
-    line: "no time",
-  }],
-  pipeEvents: [{ t: 1, e: "exit", node: "n0" }, {
-    t: 2,
-    e: "unfinished",
-    node: "n0",
-    text: "{",
-  }],
+  rejections: [
+    { atUs: 1000, nodes: ["n0"], line: "oops" },
+    { nodes: ["n0"], line: "no time" },
+  ],
+  pipeEvents: [
+    { t: 1, e: "exit", node: "n0" },
+    { t: 2, e: "unfinished", node: "n0", text: "{" },
+  ],
 } as unknown as TestResult;
 
 const LOGS = new TimedLogs([

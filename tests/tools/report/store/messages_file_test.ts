@@ -13,8 +13,11 @@ Deno.test("a stored message has each of its arrivals, or the reason for its loss
   ];
   const { result } = testOn(["3b"], [], { messages });
   const common = { t: 1.5, e: "send", ...envelope } as const;
-  assertEquals([...storedEvents(result, new TimedLogs(), 0)], [
-    { ...common, m: 0, arrived: [2, 2.001], turn: 0 },
-    { ...common, m: 1, arrived: [], lost: "partition" },
-  ]);
+  assertEquals(
+    [...storedEvents(result, new TimedLogs(), 0)],
+    [
+      { ...common, m: 0, arrived: [2, 2.001], turn: 0 },
+      { ...common, m: 1, arrived: [], lost: "partition" },
+    ],
+  );
 });

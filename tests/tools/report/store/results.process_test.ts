@@ -77,9 +77,12 @@ test("results.json has a line for each field with a value, and a long history ha
 
 Deno.test("a stored leak is a failure, unless the run has passed with it", () =>
   assertEquals(
-    [{ verdict: "leak" }, { verdict: "leak", passed: true }, {
-      verdict: "no-leak",
-    }, { verdict: "unknown" }]
+    [
+      { verdict: "leak" },
+      { verdict: "leak", passed: true },
+      { verdict: "no-leak" },
+      { verdict: "unknown" },
+    ]
       .map((results) => leakEnding(results as never)),
     ["invalid", "valid", "valid", "unknown"].map((grade) => ({
       grade,

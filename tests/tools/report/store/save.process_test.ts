@@ -68,11 +68,10 @@ test("a stored run has Maelstrom's files and a report, and later the stacks of i
     "results.json",
   ];
   assertEquals(readdirSync(directory).sort(), files);
-  assertEquals([
-    results.kind,
-    results.program,
-    headerOf("messages.jsonl").challenge,
-  ], ["test", "node.py", "3b"]);
+  assertEquals(
+    [results.kind, results.program, headerOf("messages.jsonl").challenge],
+    ["test", "node.py", "3b"],
+  );
   const texts = [
     "The log of n1",
     "the end of a log",
@@ -87,10 +86,10 @@ test("a stored run has Maelstrom's files and a report, and later the stacks of i
   const save = (found: Partial<FoundLines>) =>
     saveLines(directory, run, conclusion, { lines: NO_LINES, ...found });
   await save({ senders, other: observed });
-  assertEquals([
-    headerOf("repeat.jsonl").stacks,
-    headerOf("messages.jsonl").stacks,
-  ], [senders.stacks, undefined]);
+  assertEquals(
+    [headerOf("repeat.jsonl").stacks, headerOf("messages.jsonl").stacks],
+    [senders.stacks, undefined],
+  );
   assertStringIncludes(read("index.html"), "All messages of the first run");
   await save({ senders });
   assertEquals(headerOf("messages.jsonl").stacks, senders.stacks);
@@ -134,9 +133,8 @@ Deno.test("logs: a line that repeats a message is only counted, and times count 
     texts.map((text) => ({ atMs: 5, node: "n0", text })),
   );
   countFrom({ startUs: 1500 } as TestResult, logs.lines);
-  assertEquals([logs.lines, logs.echoes, logs.dropped], [
-    [{ atMs: 3.5, node: "n0", text: "a" }],
-    1,
-    0,
-  ]);
+  assertEquals(
+    [logs.lines, logs.echoes, logs.dropped],
+    [[{ atMs: 3.5, node: "n0", text: "a" }], 1, 0],
+  );
 });

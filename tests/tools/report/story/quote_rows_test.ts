@@ -29,11 +29,10 @@ Deno.test("quote: a title stays only if it fits beside its place", () => {
   const heading = (title: string) =>
     quoteRows(quoteOf(["a"], [], { title }), "a.py", STYLE)[0];
   const longest = "t".repeat(69);
-  assertEquals([heading(longest), heading(`${longest}t`), heading("")], [
-    `  a.py, in ${longest}`,
-    "  a.py",
-    "  a.py",
-  ]);
+  assertEquals(
+    [heading(longest), heading(`${longest}t`), heading("")],
+    [`  a.py, in ${longest}`, "  a.py", "  a.py"],
+  );
 });
 
 Deno.test("quote: lines lose their common indentation, and a long one hangs below its start", () => {
@@ -89,7 +88,8 @@ Deno.test("quote: each kind of mark has its colour", () => {
 Deno.test("quote: without source, one row has the place, the code that the run has read, and the remark", () => {
   const row = (marks: object[], code?: string) =>
     quoteRows(quoteOf([], marks, { place: { code } }), "a.py", STYLE);
-  assertEquals([row([]), row([{}], "f()")], [["  a.py"], [
-    "  a.py  f()  ← Here",
-  ]]);
+  assertEquals(
+    [row([]), row([{}], "f()")],
+    [["  a.py"], ["  a.py  f()  ← Here"]],
+  );
 });

@@ -27,11 +27,11 @@ Deno.test("gaps: the first line and the row say what a valid run has not shown",
       [...SET, ...atBoth({ f: "read", ...SILENT })],
       "no node answered its final read",
     ],
-    ["g-set", [...SET, { ...SET[1]!, final: true }, {
-      f: "read",
-      node: "n1",
-      ...SILENT,
-    }], "1 of 2 nodes answered no final read"],
+    ["g-set", [
+      ...SET,
+      { ...SET[1]!, final: true },
+      { f: "read", node: "n1", ...SILENT },
+    ], "1 of 2 nodes answered no final read"],
     [
       "g-set",
       [...SET, { ...SET[1]!, final: true }],
@@ -146,16 +146,22 @@ Deno.test("replication: a test hints if no node read another node's write, unles
   const calm =
     "-w txn-rw-register --node-count 2 --consistency-models read-uncommitted";
   const cutOff = "6b --time-limit 4 --nemesis-interval 100000";
-  assertEquals([
-    await hasHint("6b --time-limit 3", registers(Infinity)),
-    await hasHint(`${calm} --time-limit 4`, registers(100, false)),
-  ], [true, true]);
-  assertEquals([
-    await hasHint(`${calm} --time-limit 4`, registers(1500)),
-    await hasHint(`${calm} --time-limit 0.9`, registers(1500)),
-    await hasHint(cutOff, registers(100)),
-    await hasHint("6a --time-limit 3", registers(Infinity)),
-  ], [false, false, false, false]);
+  assertEquals(
+    [
+      await hasHint("6b --time-limit 3", registers(Infinity)),
+      await hasHint(`${calm} --time-limit 4`, registers(100, false)),
+    ],
+    [true, true],
+  );
+  assertEquals(
+    [
+      await hasHint(`${calm} --time-limit 4`, registers(1500)),
+      await hasHint(`${calm} --time-limit 0.9`, registers(1500)),
+      await hasHint(cutOff, registers(100)),
+      await hasHint("6a --time-limit 3", registers(Infinity)),
+    ],
+    [false, false, false, false],
+  );
 });
 
 test("replication: a search says if no seed replicated a write, or if its partitions cut nothing", async () => {

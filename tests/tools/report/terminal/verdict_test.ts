@@ -227,9 +227,12 @@ Deno.test("a valid counter that only read another node's value from seq-kv gets 
         ...kv(2.5, "n0", { type: "read" }, { type: "read_ok", value: 1 }),
       ],
     })).length;
-  const sync = kv(2.4, "n0", { type: "write", key: "sync", value: 9 }, {
-    type: "write_ok",
-  });
+  const sync = kv(
+    2.4,
+    "n0",
+    { type: "write", key: "sync", value: 9 },
+    { type: "write_ok" },
+  );
   assertEquals([hints("n1"), hints("n0"), hints("n1", ...sync)], [1, 0, 0]);
 });
 
@@ -296,9 +299,12 @@ Deno.test("an overwrite after an old value is told in the order of its events", 
     {
       messages: [5, 6].flatMap((ms) => [
         ...kv(ms, "n0", { type: "read" }, { type: "read_ok", value: [] }),
-        ...kv(ms + 0.5, "n0", { type: "write", value: [ms] }, {
-          type: "write_ok",
-        }),
+        ...kv(
+          ms + 0.5,
+          "n0",
+          { type: "write", value: [ms] },
+          { type: "write_ok" },
+        ),
       ]),
     },
   );
@@ -511,11 +517,10 @@ Deno.test("rejected output comes before the missing reply that it causes, and is
     line: "hello",
   }] as const;
   const [verdict, ...rest] = unanswered([], { rejections });
-  assertEquals([verdict, ...rest.slice(-2)], [
-    `Invalid: ${text}.`,
-    "  hello",
-    `  none of 1 "echo" succeeded: no reply`,
-  ]);
+  assertEquals(
+    [verdict, ...rest.slice(-2)],
+    [`Invalid: ${text}.`, "  hello", `  none of 1 "echo" succeeded: no reply`],
+  );
 });
 
 Deno.test("a value is not called unsent if a message may have it in another form, or has it later", () => {
@@ -536,13 +541,18 @@ Deno.test("a value is not called unsent if a message may have it in another form
 Deno.test("a skipped message is not blamed on a spare key, but on the list that lost it", () => {
   const said = (key: string, wrap: (...values: number[]) => unknown) => {
     const change = (ms: number, node: string, ...values: number[]) => [
-      ...kv(ms, node, { type: "read", key }, {
-        type: "read_ok",
-        value: wrap(),
-      }),
-      ...kv(ms + 2, node, { type: "write", key, value: wrap(...values) }, {
-        type: "write_ok",
-      }),
+      ...kv(
+        ms,
+        node,
+        { type: "read", key },
+        { type: "read_ok", value: wrap() },
+      ),
+      ...kv(
+        ms + 2,
+        node,
+        { type: "write", key, value: wrap(...values) },
+        { type: "write_ok" },
+      ),
     ];
     const send = { f: "send", key: "1", invokedAt: 0, completedAt: 9 };
     return reasons(verdictOn("kafka", [
@@ -634,10 +644,13 @@ Deno.test("a failed set-up gets a verdict also if its finding names no node", ()
 
 Deno.test("a challenge's verdict starts with a capital, but a node's id keeps its case", () => {
   const headline = (result: number[]) =>
-    testOn(["3a", "--nodes", "alpha"], [
-      { f: "add", value: 1, node: "alpha" },
-      { f: "read", result, final: true, node: "alpha" },
-    ]).lines[0]!;
+    testOn(
+      ["3a", "--nodes", "alpha"],
+      [
+        { f: "add", value: 1, node: "alpha" },
+        { f: "read", result, final: true, node: "alpha" },
+      ],
+    ).lines[0]!;
   assertStringIncludes(headline([1]), " changed. The node has");
   assertStringIncludes(headline([]), "failed. alpha is missing");
 });
@@ -676,12 +689,18 @@ Deno.test("an overwrite is found also if it follows the reply that shows the pro
       messages: [
         ...access(10, "n0", { type: "read" }, none),
         ...access(20, "n1", { type: "read" }, none),
-        ...access(30, "n1", { type: "write", value: [2] }, {
-          type: "write_ok",
-        }),
-        ...access(60, "n0", { type: "write", value: [1] }, {
-          type: "write_ok",
-        }),
+        ...access(
+          30,
+          "n1",
+          { type: "write", value: [2] },
+          { type: "write_ok" },
+        ),
+        ...access(
+          60,
+          "n0",
+          { type: "write", value: [1] },
+          { type: "write_ok" },
+        ),
       ],
     },
   );

@@ -120,12 +120,10 @@ Deno.test("figures: the table of services has the requests of either run", () =>
     traffic({
       operations: 10,
       betweenNodes: 5,
-      types: [{ type: "tell", count: 5 }, {
-        service: "lin-kv",
-        type,
-        count: 4,
-        failed: 1,
-      }],
+      types: [
+        { type: "tell", count: 5 },
+        { service: "lin-kv", type, count: 4, failed: 1 },
+      ],
     });
   assertEquals(serviceLines(run("read"), run("cas")), [
     "  per operation           this run   last run",

@@ -224,10 +224,12 @@ function ranges(floods = false, isFlat = false): FakeProgram {
 
 Deno.test("the ends of ranges don't count as values", async () => {
   for (
-    const [floods, isFlat] of [[false, false], [true, false], [false, true], [
-      true,
-      true,
-    ]]
+    const [floods, isFlat] of [
+      [false, false],
+      [true, false],
+      [false, true],
+      [true, true],
+    ]
   ) {
     const { traffic } = await testProgram(SMALL, ranges(floods, isFlat));
     const sync = traffic!.types.find(({ type }) => type === "sync")!;

@@ -79,11 +79,11 @@ Deno.test("a type is always malformed after 20 replies and a second without a su
   ) =>
     findAlwaysMalformed(
       { optionalRequestTypes: optional } as unknown as Workload,
-      historyOf({ f: "add" }, { ...REFUSED, invokedAt: 5 }, {
-        ...REFUSED,
-        invokedAt: 5 + ms,
-        ...last,
-      }),
+      historyOf(
+        { f: "add" },
+        { ...REFUSED, invokedAt: 5 },
+        { ...REFUSED, invokedAt: 5 + ms, ...last },
+      ),
       times(
         replies,
         { kind, type: "read", operations } as unknown as Rejection,
@@ -100,9 +100,13 @@ Deno.test("a type is always malformed after 20 replies and a second without a su
   });
   assertEquals(find({ operations: [2] })?.operations, [2]);
   for (
-    const change of [{ replies: 19 }, { ms: 999 }, { kind: "invalid-output" }, {
-      optional: ["read"],
-    }, { last: { status: "ok" } as const }]
+    const change of [
+      { replies: 19 },
+      { ms: 999 },
+      { kind: "invalid-output" },
+      { optional: ["read"] },
+      { last: { status: "ok" } as const },
+    ]
   ) {
     assertEquals(find(change), undefined);
   }

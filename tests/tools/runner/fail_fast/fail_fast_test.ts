@@ -16,17 +16,18 @@ import { testProgram } from "../../../support/runner/test_program.ts";
 const FAST = "--virtual-time --fail-fast";
 
 /** Makes unique ids, but `mistake` answers n0's request with a certain number. */
-const ids = (
-  number: number,
-  mistake: (node: FakeNode) => Fields | Promise<Fields>,
-): FakeProgram =>
-(node) => {
-  let count = 0;
-  return () =>
-    count++ === number && node.id === "n0"
-      ? mistake(node)
-      : { id: `${node.id}-${count}` };
-};
+const ids =
+  (
+    number: number,
+    mistake: (node: FakeNode) => Fields | Promise<Fields>,
+  ): FakeProgram =>
+  (node) => {
+    let count = 0;
+    return () =>
+      count++ === number && node.id === "n0"
+        ? mistake(node)
+        : { id: `${node.id}-${count}` };
+  };
 const duplicate = () => ({ id: "n0-1" });
 
 Deno.test("fail fast: a test stops soon after a duplicate, each time at the same point", async () => {

@@ -94,10 +94,10 @@ Deno.test("a program with a random first id is told to start at 0, if it obeys a
     (msg_id: number, obeys = true) => (_: number, { args }: Piping) =>
       obeys && args.at(-1) === "0" ? {} : { lines: [reply(1, { msg_id })] };
   const told = await check("once", startsAt(2 ** 20), ["-v"]);
-  assertEquals([told.addedArgs, told.difference], [
-    ["--first-msg-id", "0"],
-    undefined,
-  ]);
+  assertEquals(
+    [told.addedArgs, told.difference],
+    [["--first-msg-id", "0"], undefined],
+  );
   assertEquals(
     (await check("once", startsAt(2 ** 20 - 1))).addedArgs,
     undefined,
@@ -180,10 +180,10 @@ Deno.test("requests that a sample leaves open are reported if they get no reply,
   ];
   const { unanswered, unhandled, uncompared } = compare(sample, lines);
   assertEquals(unanswered, [{ line: 6, type: "a", src: "c1", msgId: 5 }]);
-  assertEquals(unhandled.map(({ line, code }) => [line, code]), [[2, 10], [
-    3,
-    13,
-  ]]);
+  assertEquals(unhandled.map(({ line, code }) => [line, code]), [
+    [2, 10],
+    [3, 13],
+  ]);
   assertEquals(uncompared, lines.slice(1));
   assertEquals(
     compare({ ...sample, expected: ["text"] }, ["text"]).unanswered,

@@ -147,11 +147,14 @@ Deno.test("a workload's samples have their own logs, and run once in a search", 
     return result?.runs;
   };
   const pace = { busyMs: 1, interleaves: false };
-  assertEquals([
-    await run({}),
-    await run({ pace }),
-    await run({ pace, script: { requests: [], faults: [] } }),
-  ], [20, 2, 1]);
+  assertEquals(
+    [
+      await run({}),
+      await run({ pace }),
+      await run({ pace, script: { requests: [], faults: [] } }),
+    ],
+    [20, 2, 1],
+  );
 });
 
 Deno.test("a piped program's output names its fatal error, or else that of a thread", async () => {

@@ -7,9 +7,9 @@ Deno.test("a deadlock counts only while the node is under test", () => {
     const evidence = new ThreadEvidence();
     const read = evidence.follow("n0", () => isUnderTest);
     const isDump = read("fatal error: all goroutines are asleep - deadlock!");
-    assertEquals([isDump, evidence.deadlockOf("n0")?.name], [
-      isUnderTest,
-      isUnderTest ? "Go" : undefined,
-    ]);
+    assertEquals(
+      [isDump, evidence.deadlockOf("n0")?.name],
+      [isUnderTest, isUnderTest ? "Go" : undefined],
+    );
   }
 });

@@ -83,21 +83,17 @@ const lies = (node: Node) => node.on("echo", () => ({ echo: "wrong" }));
 test("the only seed gets its own tables, and its trace and diagram are written", async () => {
   const folder = temporaryFolder();
   const [traceFile, diagramFile] = [`${folder}/trace`, `${folder}/a.svg`];
-  const engine = engineOf({ faults: ["pause"] }, {
-    isSingle: true,
-    traceFile,
-    diagramFile,
-  });
+  const engine = engineOf(
+    { faults: ["pause"] },
+    { isSingle: true, traceFile, diagramFile },
+  );
   const { result, logs, options } = await play(echoes, engine, 1, {
     faults: [0],
   });
-  assertEquals([
-    result.outcome,
-    result.history,
-    logs,
-    options.nodeIds,
-    options.workload,
-  ], ["valid", [], [], ["n0", "n1"], "echo"]);
+  assertEquals(
+    [result.outcome, result.history, logs, options.nodeIds, options.workload],
+    ["valid", [], [], ["n0", "n1"], "echo"],
+  );
   assertEquals(engine.statistics(1), {
     lines: [
       "Seed 1: workload echo, 2 nodes, 4 operations",
@@ -174,10 +170,10 @@ test("a failing run keeps its messages, faults, log, first error and mistakes", 
   using _console = replaced(console, {
     error: (line) => void printed.push(line),
   });
-  const engine = engineOf({ faults: ["crash"], nodes: 1, operations: 1 }, {
-    isSingle: true,
-    logLevel: "error",
-  });
+  const engine = engineOf(
+    { faults: ["crash"], nodes: 1, operations: 1 },
+    { isSingle: true, logLevel: "error" },
+  );
   const { result, logs, notes } = await play((node) => {
     node.on("echo", () => {
       const body = { type: "write", key: 1, value: {} };
@@ -193,17 +189,27 @@ test("a failing run keeps its messages, faults, log, first error and mistakes", 
     causedFaults,
     mistakes,
   } = result;
-  assertEquals([
-    outcome,
-    messages.length,
-    messageCount,
-    causedFaults.length,
-    mistakes,
-    notes,
-  ], ["invalid", 410, 410, 2, [{
-    node: "n0",
-    text: 'argument 3, "extra", is one too many: use node.send(dest, body)',
-  }], ["In this run, the nodes had reapIntervalMs 500 (default: none)."]]);
+  assertEquals(
+    [
+      outcome,
+      messages.length,
+      messageCount,
+      causedFaults.length,
+      mistakes,
+      notes,
+    ],
+    [
+      "invalid",
+      410,
+      410,
+      2,
+      [{
+        node: "n0",
+        text: 'argument 3, "extra", is one too many: use node.send(dest, body)',
+      }],
+      ["In this run, the nodes had reapIntervalMs 500 (default: none)."],
+    ],
+  );
   assertEquals(messages.slice(0, 2), [{
     sentUs: 24768,
     src: "c00",
@@ -226,10 +232,13 @@ test("a failing run keeps its messages, faults, log, first error and mistakes", 
     logs.slice(0, 2).map((
       { text, sent },
     ) => [text.replace(/\(?file:.*|at \S+:\d+.*/, ""), sent]),
-    [["initialized as n0 of n0", 1], [
-      'mistake: argument 3, "extra", is one too many: use node.send(dest, body)',
-      3,
-    ]],
+    [
+      ["initialized as n0 of n0", 1],
+      [
+        'mistake: argument 3, "extra", is one too many: use node.send(dest, body)',
+        3,
+      ],
+    ],
   );
   assertEquals(printed.length, 101);
 });
@@ -239,12 +248,15 @@ test("a challenge's run keeps its history even if it passes, and has no tables",
     challenge: { test: optionsOf("1"), clientsPerNode: 3 },
   });
   const { result, options } = await play(echoes, engine);
-  assertEquals([
-    result.outcome,
-    result.history.length,
-    options.concurrency,
-    engine.statistics(1),
-  ], ["valid", 4, 6, undefined]);
+  assertEquals(
+    [
+      result.outcome,
+      result.history.length,
+      options.concurrency,
+      engine.statistics(1),
+    ],
+    ["valid", 4, 6, undefined],
+  );
   assertEquals(
     engine.flagsOf(trial(1, { nodes: [0], requests: [1, 2], faults: [] })),
     {
@@ -290,11 +302,14 @@ test("a flood ends a run without a verdict", async () => {
     node.every(1, () => {});
     echoes(node);
   }, engine);
-  assertEquals([result.outcome, result.failure, result.findings], [
-    "unknown",
-    "the nodes handled more than 21 messages and timers within a second, too many to simulate",
-    [],
-  ]);
+  assertEquals(
+    [result.outcome, result.failure, result.findings],
+    [
+      "unknown",
+      "the nodes handled more than 21 messages and timers within a second, too many to simulate",
+      [],
+    ],
+  );
   assertEquals(
     engine.statistics(0)?.lines.at(-1),
     "1 seed in 0.0 s: 0 failed, 1 undecided",
@@ -309,11 +324,14 @@ test("a failure shrinks, unless it doesn't come again or the worker stalls", asy
     ...LIMITS,
     onAttempt: (size) => sizes.push(size),
   });
-  assertEquals([small.cut, isCutShort, sizes.at(-1)], [
-    { nodes: [0], faults: undefined, requests: [] },
-    false,
-    "1 node, no requests, no faults",
-  ]);
+  assertEquals(
+    [small.cut, isCutShort, sizes.at(-1)],
+    [
+      { nodes: [0], faults: undefined, requests: [] },
+      false,
+      "1 node, no requests, no faults",
+    ],
+  );
   assertEquals(
     (await engine.shrink(found, { ...LIMITS, cause: "another" })).small.result
       .history.length,
@@ -341,11 +359,10 @@ test("an observed run has the user's calls behind each message", async () => {
   assertEquals(printed[0]?.text.includes("init_ok"), true);
   const reply = result.messages.find(({ line }) => line.includes("echo_ok"))!;
   const { process, text } = printed[reply.printed!]!;
-  assertEquals([processes.length, process.node, text], [
-    2,
-    reply.src,
-    reply.line,
-  ]);
+  assertEquals(
+    [processes.length, process.node, text],
+    [2, reply.src, reply.line],
+  );
   const { writes, stacks, handlers } = process.report!;
   const [stack] = writes!.find(([, line]) => line === `${text}\n`)!;
   assert(stacks![stack]![0]!.file!.endsWith("engine.process_test.ts"));
@@ -406,10 +423,10 @@ test("a seed that stalls runs again, and the verdict has its last step", async (
       return { echo: body["echo"] };
     });
   }, engine);
-  assertEquals([result.failure, hangs], [
-    "nothing happened. Last step: a step",
-    true,
-  ]);
+  assertEquals(
+    [result.failure, hangs],
+    ["nothing happened. Last step: a step", true],
+  );
   assertEquals(steps.slice(0, 8), [
     'at 66.789 ms, a node was handling {"src":"c00","dest":"n0","body":{"type":"init","node_id":"n0","node_ids":["n0"],"msg_id":1}}',
     "at 67.789 ms, n0 was running a task of every 1 ms at PLACE",
@@ -439,10 +456,10 @@ test("errors name the flag, the node or the module", async () => {
     () => play(echoes, engineOf(), 1, { requests: [9] }),
     WorkerError,
   );
-  assertEquals([usage.kind, usage.message], [
-    "usage",
-    "--only-ops has 9, but there are operations 0 to 3",
-  ]);
+  assertEquals(
+    [usage.kind, usage.message],
+    ["usage", "--only-ops has 9, but there are operations 0 to 3"],
+  );
   const failsWith = (kind: WorkerError["kind"]) => () =>
     Promise.reject(new WorkerError(kind, "a"));
   await assertRejects(
@@ -456,11 +473,14 @@ test("errors name the flag, the node or the module", async () => {
         prepareNode({ seed: 1, node: "m.ts" }, workersOf(failsWith(kind)), []),
       Error,
     )).message;
-  assertEquals([
-    await loadError("forbidden"),
-    await loadError("stalled"),
-    await loadError("error"),
-  ], ["m.ts a", "m.ts: while it was being loaded, a", "m.ts: a"]);
+  assertEquals(
+    [
+      await loadError("forbidden"),
+      await loadError("stalled"),
+      await loadError("error"),
+    ],
+    ["m.ts a", "m.ts: while it was being loaded, a", "m.ts: a"],
+  );
   assertEquals(
     (await prepareNode({ seed: 1, node: MODULE }, workersOf(runTask), []))
       .nodeUrl,
@@ -491,11 +511,10 @@ test("nodes show life after every 1,000 messages and delayed functions", async (
 
 test("a diagram refuses a node that the run doesn't have", async () => {
   const diagramFile = `${temporaryFolder()}/a.svg`;
-  const engine = engineOf({}, {
-    isSingle: true,
-    diagramFile,
-    diagram: { lanes: ["n9"] },
-  });
+  const engine = engineOf(
+    {},
+    { isSingle: true, diagramFile, diagram: { lanes: ["n9"] } },
+  );
   await assertRejects(() => play(echoes, engine), UsageError, "--only-nodes");
 });
 

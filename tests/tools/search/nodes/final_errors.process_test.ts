@@ -55,10 +55,10 @@ test("a missing key is an answer that leaves a node unchecked, and a test never 
   );
   const line = "-w g-counter --node-count 1 --time-limit 2";
   const { passed, result } = await testProgram(line, refusing(FOREVER));
-  assertEquals([passed, result.history.filter(({ final }) => final).length], [
-    true,
-    1,
-  ]);
+  assertEquals(
+    [passed, result.history.filter(({ final }) => final).length],
+    [true, 1],
+  );
 });
 
 test("the simulator asks again in the same way", async () => {

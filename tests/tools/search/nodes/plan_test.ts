@@ -90,12 +90,10 @@ Deno.test("the user's choices replace those of the seed, also in a challenge", a
     challenge,
     node: moduleWith(""),
   });
-  assertEquals([bytes, nodeOptions, clientsPerNode, workload], [
-    undefined,
-    undefined,
-    3,
-    "broadcast",
-  ]);
+  assertEquals(
+    [bytes, nodeOptions, clientsPerNode, workload],
+    [undefined, undefined, 3, "broadcast"],
+  );
   assertEquals((await planned({ topology: "line" })).topology, "line");
 });
 
@@ -145,11 +143,10 @@ Deno.test("a link plans the same simulation again", async () => {
     faults: ["loss"],
   });
   const again = await planReplay(await createRunLink(workload, options));
-  assertEquals([again.workload, again.faults, again.options.seed], [
-    workload,
-    faults,
-    5,
-  ]);
+  assertEquals(
+    [again.workload, again.faults, again.options.seed],
+    [workload, faults, 5],
+  );
 });
 
 Deno.test("only settings that differ from their defaults are named", () => {

@@ -84,12 +84,11 @@ Deno.test("a simulation's messages have their arrivals and losses", () => {
     messages.map((
       { arrivedUs, againUs, turn, lost },
     ) => [arrivedUs, againUs, turn, lost]),
-    [[3000, undefined, 1, undefined], [2000, 4000, 0, undefined], [
-      undefined,
-      undefined,
-      undefined,
-      "loss",
-    ]],
+    [
+      [3000, undefined, 1, undefined],
+      [2000, 4000, 0, undefined],
+      [undefined, undefined, undefined, "loss"],
+    ],
   );
   assertEquals([messagesBetweenNodes, messageCount], [2, 9]);
 });
@@ -105,10 +104,11 @@ Deno.test("only the faults that were played count, and the load ends with the la
     at: 1,
     until: 2,
   } as const;
-  const history = historyOf({ invokedAt: 1 }, { invokedAt: 2 }, {
-    invokedAt: 3,
-    final: true,
-  });
+  const history = historyOf(
+    { invokedAt: 1 },
+    { invokedAt: 2 },
+    { invokedAt: 3, final: true },
+  );
   const faults = [
     crash(0),
     partition,

@@ -68,13 +68,16 @@ Deno.test("seeds keep their runs", () => {
 });
 
 Deno.test("cuts keep their runs", () => {
-  const cuts: Cut[] = [{ nodes: [1, 3, 4], timing: 1 }, {
-    requests: [1, 5],
-    faults: [0, 2],
-    maxGapMs: 10,
-    maxFaultMs: 100,
-    timing: 2,
-  }];
+  const cuts: Cut[] = [
+    { nodes: [1, 3, 4], timing: 1 },
+    {
+      requests: [1, 5],
+      faults: [0, 2],
+      maxGapMs: 10,
+      maxFaultMs: 100,
+      timing: 2,
+    },
+  ];
   const runs = drawSeeds(spaceOf("3c", SCRIPT_FAULTS, 10), 9);
   assertEquals(
     fingerprint(
@@ -180,10 +183,11 @@ function failingWith(needed: number[], changes: Partial<ProgramRun> = {}) {
 Deno.test("shrinking tries the same cuts on every machine, and finds the requests that a failure needs", async () => {
   const fingerprints = [];
   for (
-    const [needed, isSlow] of [[[4], false], [[4, 15], true], [
-      [2, 4, 15, 18],
-      false,
-    ]] as const
+    const [needed, isSlow] of [
+      [[4], false],
+      [[4, 15], true],
+      [[2, 4, 15, 18], false],
+    ] as const
   ) {
     const { first, tried, context } = failingWith([...needed], { isSlow });
     const { requests, faults } = listKeptParts(
@@ -193,10 +197,11 @@ Deno.test("shrinking tries the same cuts on every machine, and finds the request
     assertEquals([requests, faults], [[...needed], [0]]);
     fingerprints.push([tried.length, fingerprint(tried)]);
   }
-  assertEquals(fingerprints, [[17, "ea1119f6461b"], [18, "319e58a18a86"], [
-    157,
-    "bf1ec3bc43d7",
-  ]]);
+  assertEquals(fingerprints, [
+    [17, "ea1119f6461b"],
+    [18, "319e58a18a86"],
+    [157, "bf1ec3bc43d7"],
+  ]);
 });
 
 Deno.test("shrinking tries the suspects with new timings only if there are several, as in a race", async () => {
@@ -218,17 +223,20 @@ Deno.test("shrinking tries the suspects with new timings only if there are sever
 Deno.test("shrinking in real time draws its cuts from the seed, and keeps the smallest failure", async () => {
   const { first, tried, context } = failingWith([4]);
   const { cut } = await shrinkAtOnce(WHOLE, first, context);
-  assertEquals([cut, tried.length, fingerprint(tried)], [
-    {
-      waitMs: undefined,
-      requests: [4],
-      nodes: [1, 2],
-      faults: [0],
-      maxGapMs: 0,
-    },
-    319,
-    "6c70b236be87",
-  ]);
+  assertEquals(
+    [cut, tried.length, fingerprint(tried)],
+    [
+      {
+        waitMs: undefined,
+        requests: [4],
+        nodes: [1, 2],
+        faults: [0],
+        maxGapMs: 0,
+      },
+      319,
+      "6c70b236be87",
+    ],
+  );
 });
 
 Deno.test("shrinking keeps all nodes for the workload of a file, whose check may rely on them", async () => {

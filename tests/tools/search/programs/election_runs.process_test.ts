@@ -166,10 +166,11 @@ function playSteps(
     steps: steps.map((step) => ({ ...defaults, ...step }) as Step),
   };
   const script = { requests: [], faults: [], elections };
-  return playRun({ ...drawn, script }, { strict: false }, {
-    ...fakeMachine(program),
-    cwd,
-  });
+  return playRun(
+    { ...drawn, script },
+    { strict: false },
+    { ...fakeMachine(program), cwd },
+  );
 }
 
 test("a plan's partitions begin and end in the network, and its requests go to their roles", async () => {
@@ -237,9 +238,11 @@ test("after a restart, only nodes that have written a file must serve again", as
   const cwd = Deno.makeTempDirSync();
   const listKinds = async () => {
     const { result } = await playSteps(
-      [{ kind: "probe" }, { kind: "restart", victim: "leader" }, {
-        kind: "probe",
-      }],
+      [
+        { kind: "probe" },
+        { kind: "restart", victim: "leader" },
+        { kind: "probe" },
+      ],
       (node) => {
         const handle = primary({ failsOver: false })(node);
         return (body, src) => body.key > 4 ? NEVER : handle(body, src);

@@ -97,11 +97,10 @@ Deno.test("attempts to shrink skip stacks, so the smallest run of a stuck node i
       { ...LIMITS, onAttempt: (size) => sizes.push(size) },
     );
     assertEquals(runs.filter((run) => !run.skipsStacks).length, fullRuns);
-    assertEquals([small.result, isCutShort, sizes.at(-1)], [
-      resultOf(failure),
-      false,
-      "1 node, 1 request, no faults",
-    ]);
+    assertEquals(
+      [small.result, isCutShort, sizes.at(-1)],
+      [resultOf(failure), false, "1 node, 1 request, no faults"],
+    );
   }
 });
 
@@ -140,11 +139,10 @@ Deno.test("the time limit drops attempts to shrink, but not the last run for the
     maxMs: 100,
   });
   const dropped = runs.map(({ live }) => live![LIVE.isDropped]);
-  assertEquals([dropped.slice(-2), small.result, isCutShort], [
-    [1, 0],
-    resultOf(STUCK),
-    true,
-  ]);
+  assertEquals(
+    [dropped.slice(-2), small.result, isCutShort],
+    [[1, 0], resultOf(STUCK), true],
+  );
 });
 
 Deno.test("an error ends the shrinking, unless an interruption has caused it", async () => {
@@ -182,10 +180,10 @@ Deno.test("runs within a challenge have only its clients and its faults", async 
   const kinds = runs.flatMap(({ script }) => script.faults.map((f) => f.kind));
   assertEquals([...new Set(kinds)], ["partition"]);
   for (const { concurrency, script } of runs) {
-    assertEquals([concurrency, script.requests.length], [
-      space.test.concurrency,
-      5,
-    ]);
+    assertEquals(
+      [concurrency, script.requests.length],
+      [space.test.concurrency, 5],
+    );
   }
 });
 
@@ -213,10 +211,13 @@ Deno.test("a warm-up spreads its requests evenly over eight clients per node, wi
   );
   for (const run of runs) {
     assert(run.isShort && run.skipsStacks && !run.resends);
-    assertEquals([run.seed, run.pace, run.recoveryMs], [0, {
-      busyMs: 0.2,
-      interleaves: false,
-    }, 0]);
+    assertEquals(
+      [run.seed, run.pace, run.recoveryMs],
+      [0, {
+        busyMs: 0.2,
+        interleaves: false,
+      }, 0],
+    );
   }
 });
 
@@ -225,10 +226,10 @@ Deno.test("a warm-up ignores final reads, and ends after wrong output", async ()
     history: historyOf({ ...REFUSED, invokedAt: 5 }, { final: true }),
     rejections: [{}] as unknown as TestResult["rejections"],
   }));
-  assertEquals([await engine.warmUp(), runs.length], [
-    { waitMs: 0, succeeded: [], periodMs: 5, hasPeerMessages: false },
-    1,
-  ]);
+  assertEquals(
+    [await engine.warmUp(), runs.length],
+    [{ waitMs: 0, succeeded: [], periodMs: 5, hasPeerMessages: false }, 1],
+  );
 });
 
 Deno.test("a workload's error in a smaller run doesn't lose the failure", async () => {

@@ -201,22 +201,24 @@ Deno.test("an experiment can crowd the requests, reorder messages, and move the 
     isCrowded: true,
     hasSlowNetwork: true,
   });
-  assertEquals([
-    script.requests.map(({ atMs }) => atMs),
-    script.faults,
-    latency,
-    timeLimitMs,
-  ], [[0, 0], [{ kind: "reordering", probability: 0.5, at: 0, until: 1001 }], {
-    distribution: "exponential",
-    meanMs: 20,
-  }, 1001]);
+  assertEquals(
+    [
+      script.requests.map(({ atMs }) => atMs),
+      script.faults,
+      latency,
+      timeLimitMs,
+    ],
+    [[0, 0], [{ kind: "reordering", probability: 0.5, at: 0, until: 1001 }], {
+      distribution: "exponential",
+      meanMs: 20,
+    }, 1001],
+  );
   const waitOf = async (timing: number, hasPauses: boolean) =>
     (await runOf({ timing }, { hasPauses })).waitMs;
-  assertEquals([
-    await waitOf(1, true),
-    await waitOf(2, true),
-    await waitOf(1, false),
-  ], [299, undefined, undefined]);
+  assertEquals(
+    [await waitOf(1, true), await waitOf(2, true), await waitOf(1, false)],
+    [299, undefined, undefined],
+  );
 });
 
 Deno.test("Go prints the stack at the place itself, and calls within its line are left out", async () => {
@@ -255,10 +257,10 @@ Deno.test("Go prints the stack at the place itself, and calls within its line ar
       }),
   );
   const found = (await findSwitch(original, experiments))?.result.threadSwitch;
-  assertEquals([found?.unit, found?.place?.frames.map(({ line }) => line)], [
-    "goroutine",
-    [5, 6, 7],
-  ]);
+  assertEquals(
+    [found?.unit, found?.place?.frames.map(({ line }) => line)],
+    ["goroutine", [5, 6, 7]],
+  );
 });
 
 Deno.test("the controls cover crowded and spread requests, each on a fast and a slow network", async () => {

@@ -53,10 +53,10 @@ Deno.test("each node may send 5,000 messages, 2,000 more per second, and those o
     return (await playRun(runOf("1", 2, 40), DEMANDS, fakeMachine(sends)))
       .result.outcome;
   };
-  assertEquals([await outcomeAfter(5104), await outcomeAfter(5105)], [
-    "valid",
-    "unknown",
-  ]);
+  assertEquals(
+    [await outcomeAfter(5104), await outcomeAfter(5105)],
+    ["valid", "unknown"],
+  );
 });
 
 Deno.test("a run shares its progress and its log, and ends when it is dropped", async () => {
@@ -72,11 +72,14 @@ Deno.test("a run shares its progress and its log, and ends when it is dropped", 
     DEMANDS,
     fakeMachine(drops),
   );
-  assertEquals([
-    result.failure,
-    [...live],
-    logs.map(({ node, text, atMs }) => [node, text, Math.round(atMs)]),
-  ], ["it was dropped", [1, 36, 2], [["n0", "a", 2]]]);
+  assertEquals(
+    [
+      result.failure,
+      [...live],
+      logs.map(({ node, text, atMs }) => [node, text, Math.round(atMs)]),
+    ],
+    ["it was dropped", [1, 36, 2], [["n0", "a", 2]]],
+  );
 });
 
 Deno.test("a run may take ten times as long as a stall, but a stop of the whole process doesn't count", async () => {

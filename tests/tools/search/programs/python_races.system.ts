@@ -46,12 +46,10 @@ function commandFor(name: string): string {
 /** Runs a script without pausing it, and returns the reports on its places. */
 async function reportsOf(project: Project, name: string) {
   const experiment = { action: null, place: null };
-  const env = installPauses(project.path("."))({}, {
-    seed: 1,
-    share: 0,
-    maxMs: 1,
-    experiment,
-  });
+  const env = installPauses(project.path("."))(
+    {},
+    { seed: 1, share: 0, maxMs: 1, experiment },
+  );
   const { stderr } = await outcome(
     ["python3", project.path(name)],
     { env: env as Record<string, string> },

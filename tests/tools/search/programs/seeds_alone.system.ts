@@ -87,10 +87,10 @@ for (const name of ["gossip.py", "gossip.go", "gossip.mjs"]) {
     // No build of a new file is saved yet. The search gets the one that is saved here.
     await prepare(searched, "correct");
     for (
-      const [argument, outcome] of [["correct", "valid"], [
-        "faulty",
-        "invalid",
-      ]] as const
+      const [argument, outcome] of [
+        ["correct", "valid"],
+        ["faulty", "invalid"],
+      ] as const
     ) {
       const all = await playSearches(searched, argument, [SEARCH], {
         startsAnew: false,

@@ -11,25 +11,28 @@ const KV = "-w lin-kv --bin BIN --nodes 1";
 const NO_LEADER = { type: "error", code: 11, text: "no leader yet" };
 
 /** A store that answers with `early` until its election is over. */
-const elected = (
-  electionMs: number,
-  { early = NO_LEADER as Fields | Promise<Fields>, offset = 0 } = {},
-): FakeProgram =>
-(node) => {
-  const data = new Map<unknown, unknown>();
-  let isLeader = false;
-  node.sleep(electionMs).then(() => isLeader = true);
-  return ({ type, key, value, from, to }) => {
-    if (!isLeader) return early;
-    if (type !== "write" && !data.has(key)) return { type: "error", code: 20 };
-    if (type === "read") return { value: data.get(key) };
-    if (type === "cas" && data.get(key) !== from) {
-      return { type: "error", code: 22 };
-    }
-    data.set(key, (value ?? to) + offset);
-    return {};
+const elected =
+  (
+    electionMs: number,
+    { early = NO_LEADER as Fields | Promise<Fields>, offset = 0 } = {},
+  ): FakeProgram =>
+  (node) => {
+    const data = new Map<unknown, unknown>();
+    let isLeader = false;
+    node.sleep(electionMs).then(() => isLeader = true);
+    return ({ type, key, value, from, to }) => {
+      if (!isLeader) return early;
+      if (type !== "write" && !data.has(key)) {
+        return { type: "error", code: 20 };
+      }
+      if (type === "read") return { value: data.get(key) };
+      if (type === "cas" && data.get(key) !== from) {
+        return { type: "error", code: 22 };
+      }
+      data.set(key, (value ?? to) + offset);
+      return {};
+    };
   };
-};
 
 const CASES = {
   "refuses requests for 3 s": elected(3000),

@@ -118,17 +118,21 @@ test("pauses: an experiment acts at its line in its node, and records the places
       place: ["/node.py", 7],
     });
     assertEquals(planFor("n1").share, open(folder).planFor("n1").share);
-    const reports = [{ switches: "anywhere" }, {
-      place: PLACE.frame,
-      isChosen: true,
-    }, { waitMs: 90 }];
+    const reports = [
+      { switches: "anywhere" },
+      { place: PLACE.frame, isChosen: true },
+      { waitMs: 90 },
+    ];
     for (const report of reports) {
       start("n1")?.takes(`gyre-pauses ${JSON.stringify(report)}`);
     }
-    assertEquals([...pauses?.record?.places.values() ?? []], [{
-      ...PLACE,
-      isChosen: true,
-    }]);
+    assertEquals(
+      [...pauses?.record?.places.values() ?? []],
+      [{
+        ...PLACE,
+        isChosen: true,
+      }],
+    );
     assertEquals(pauses?.record?.waits, [{
       node: "n1",
       fromMs: 5,

@@ -52,14 +52,17 @@ Deno.test("a delayed failure is repeated 3 to 10 times, with at most 20 nodes at
       line,
     );
     const played = await engine.play(TRIAL);
-    assertEquals([played.repeats, played.options.pace], [{
-      failed: 1,
-      of: repeats,
-    }, undefined]);
-    assertEquals([limits, runs.maxNodes], [
-      [100, ...Array(repeats).fill(20)],
-      100,
-    ]);
+    assertEquals(
+      [played.repeats, played.options.pace],
+      [{
+        failed: 1,
+        of: repeats,
+      }, undefined],
+    );
+    assertEquals(
+      [limits, runs.maxNodes],
+      [[100, ...Array(repeats).fill(20)], 100],
+    );
   }
 });
 
@@ -68,11 +71,10 @@ Deno.test("a delayed failure that doesn't come again halves the nodes, and only 
     count === 1 ? DELAYED : PASSES
   );
   const { result, unconfirmed } = await engine.play(TRIAL);
-  assertEquals([result.outcome, unconfirmed?.outcome, runs.maxNodes], [
-    "valid",
-    "invalid",
-    30,
-  ]);
+  assertEquals(
+    [result.outcome, unconfirmed?.outcome, runs.maxNodes],
+    ["valid", "invalid", 30],
+  );
   const racing = engineWith((count) =>
     count === 1 ? { ...DELAYED, races: [raceAt(1)] } : PASSES
   );
@@ -94,11 +96,10 @@ Deno.test("attempts to shrink skip stacks and wait briefly, and the smallest run
     onAttempt: (size) => sizes.push(size),
   });
   assertEquals([...kinds], ["undefined undefined", "true 2000"]);
-  assertEquals([small.repeats, isCutShort, sizes.at(-1)], [
-    { failed: 10, of: 10 },
-    false,
-    "1 node, 1 request, no faults",
-  ]);
+  assertEquals(
+    [small.repeats, isCutShort, sizes.at(-1)],
+    [{ failed: 10, of: 10 }, false, "1 node, 1 request, no faults"],
+  );
 });
 
 Deno.test("a run without a success keeps each way in which its requests failed", async () => {
@@ -120,10 +121,10 @@ Deno.test("shrinking ends without time or after an interruption, and drops a sma
       ...LIMITS,
       ...limit,
     });
-    assertEquals([small.options.script?.requests.length, isCutShort], [
-      4,
-      true,
-    ]);
+    assertEquals(
+      [small.options.script?.requests.length, isCutShort],
+      [4, true],
+    );
   }
 });
 
@@ -139,9 +140,8 @@ Deno.test("a warm-up runs in real time, too, and so does the printed command", a
   const { engine } = engineWith(() => ({ history: historyOf({}) }));
   assertEquals((await engine.warmUp()).succeeded, ["read"]);
   const flags = engine.flagsOf({ ...TRIAL, cut: { waitMs: 5 } });
-  assertEquals([flags["real-time"], flags["wait"], "date" in flags], [
-    true,
-    "5",
-    true,
-  ]);
+  assertEquals(
+    [flags["real-time"], flags["wait"], "date" in flags],
+    [true, "5", true],
+  );
 });

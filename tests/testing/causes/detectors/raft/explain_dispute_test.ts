@@ -269,8 +269,10 @@ Deno.test("an earlier write of the same value has another entry", () => {
 Deno.test("an encoded write counts as lost only if each entry of its time is missing", () => {
   const causeWith = (kept: Log) =>
     causeOf((run) => {
-      run.operation({ f: "write", key: 1, value: 7 }, () =>
-        run.commitAtN0([1, 1]));
+      run.operation(
+        { f: "write", key: 1, value: 7 },
+        () => run.commitAtN0([1, 1]),
+      );
       run.elect("n2", "n1", 2, kept).read("n2");
     });
   assertEquals([[], [1]].map(causeWith), ["lacks-entry 1 at n2", "none"]);
@@ -298,8 +300,10 @@ Deno.test("a lost entry is the cause of a lost append", () => {
       for (const log of [[1], [1, 1]]) {
         const value = [["append", 9, log.length]];
         run.commands.set(`1.${log.length}`, value);
-        run.operation({ f: "txn", value, result: value }, () =>
-          run.append("n0", "n1", 1, log));
+        run.operation(
+          { f: "txn", value, result: value },
+          () => run.append("n0", "n1", 1, log),
+        );
       }
       run.lead("n0", 1, [1, 1], 2).elect("n2", "n1", 2, [1]);
       const value = [["r", 9, null]];

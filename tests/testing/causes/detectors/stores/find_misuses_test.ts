@@ -110,9 +110,11 @@ Deno.test("accesses count until the last successful operation of the problem com
     listKindsIn(
       run.subject({ kind: "missing-values", values: [70], operations }),
     );
-  assertEquals([[0, 1], [1, 0], [0, 2]].map(find), [["overwrite"], [
-    "overwrite",
-  ], []]);
+  assertEquals([[0, 1], [1, 0], [0, 2]].map(find), [
+    ["overwrite"],
+    ["overwrite"],
+    [],
+  ]);
 });
 
 Deno.test("several misuses are reported in the order of time", () => {

@@ -75,11 +75,10 @@ Deno.test("a site's growth is in entries, in its unit, in objects below 1000 byt
     assertEquals(rowsOf({ ...LINE, ...changes }), [text]);
   }
   assertEquals(
-    rowsOf({ unit: "thread", objects: 2, bytes: 1 }, {
-      file: LINE.file,
-      objects: 1,
-      bytes: 1,
-    }),
+    rowsOf(
+      { unit: "thread", objects: 2, bytes: 1 },
+      { file: LINE.file, objects: 1, bytes: 1 },
+    ),
     ["the process 2 threads", "main.go 1 object"],
   );
 });

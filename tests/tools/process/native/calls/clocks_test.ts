@@ -46,10 +46,13 @@ Deno.test("clocks: a signal ends a sleep, which reports the remaining time", () 
   node.clock.ns += 0.5e9;
   for (const sleep of sleeps) {
     node.put(B, 0, 0);
-    assertEquals([sleep.finish("signal"), node.longs(B, 2)], [-EINTR, [
-      1,
-      500_000_005,
-    ]]);
+    assertEquals(
+      [sleep.finish("signal"), node.longs(B, 2)],
+      [-EINTR, [
+        1,
+        500_000_005,
+      ]],
+    );
   }
   node.clock.ns += 9e9;
   sleeps[0]!.finish("signal");

@@ -39,11 +39,10 @@ Deno.test("futex: a thread waits only while the word has the expected value", ()
   assertEquals(node.call("futex", A, WAIT, 6), -11);
   const wait = node.wait("futex", A, WAIT | PRIVATE, 7);
   assertEquals(wait.futex, { address: A, value: 7, bits: -1 });
-  assertEquals([wait.untilNs, wait.finish("timeout"), wait.finish("signal")], [
-    Infinity,
-    -110,
-    -4,
-  ]);
+  assertEquals(
+    [wait.untilNs, wait.finish("timeout"), wait.finish("signal")],
+    [Infinity, -110, -4],
+  );
 });
 
 Deno.test("futex: the timeout is relative, except with a bit set", () => {
@@ -74,11 +73,12 @@ Deno.test("futex: a wake-up needs the same address, a common bit and, if it is p
 
 Deno.test("futex: a limit wakes that many threads but at least one, and a requeue wakes all", () => {
   for (
-    const [operation, most, woken] of [[WAKE, 2, 2], [WAKE, 0, 1], [3, 1, 3], [
-      4,
-      1,
-      3,
-    ]] as const
+    const [operation, most, woken] of [
+      [WAKE, 2, 2],
+      [WAKE, 0, 1],
+      [3, 1, 3],
+      [4, 1, 3],
+    ] as const
   ) {
     using node = new FakeNode();
     const threads = [1, 2, 3].map(() => waiting(node, node.addThread()));

@@ -124,10 +124,10 @@ Deno.test("host: mapping code makes its random instructions fault", () => {
   const opcode = () => node.memory.toString("hex", CODE_AT + 9, CODE_AT + 14);
   node.putHex(CODE_AT + 9, "0fc7f0 7205");
   assertEquals([node.after("mmap")(A), opcode()], [A, "0fc7f07205"]);
-  assertEquals([node.after("mmap")(CODE_AT), opcode()], [
-    CODE_AT,
-    "0f0bf07205",
-  ]);
+  assertEquals(
+    [node.after("mmap")(CODE_AT), opcode()],
+    [CODE_AT, "0f0bf07205"],
+  );
   node.putHex(CODE_AT + 9, "0f90"); // another file with the same inode
   node.after("mmap")(CODE_AT);
   assertEquals(opcode(), "0f90f07205");

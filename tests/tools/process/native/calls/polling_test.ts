@@ -24,11 +24,10 @@ Deno.test("polling: epoll waits until its descriptor is readable, or for its tim
   using node = new FakeNode();
   const poller = node.give(5);
   const wait = node.wait("epoll_wait", 5, A, 1, 30, node.put(B, 6));
-  assertEquals([wait.untilNs, wait.blocked, wait.isReady!()], [
-    START_NS + 30e6,
-    undefined,
-    false,
-  ]);
+  assertEquals(
+    [wait.untilNs, wait.blocked, wait.isReady!()],
+    [START_NS + 30e6, undefined, false],
+  );
   poller.add("x");
   assertEquals(
     [wait.isReady!(), wait.finish("ready"), wait.finish("timeout")],
@@ -51,12 +50,10 @@ Deno.test("polling: one copy serves all waits of Go's poller", () => {
   const poller = node.give(5);
   node.wait("epoll_pwait", 5, A, 1, -1).release?.();
   const wait = node.wait("epoll_pwait", 5, A, 1, 2);
-  assertEquals([
-    node.copies,
-    wait.untilNs,
-    wait.isReady!(),
-    wait.finish("timeout"),
-  ], [1, START_NS + 2e6, false, 0]);
+  assertEquals(
+    [node.copies, wait.untilNs, wait.isReady!(), wait.finish("timeout")],
+    [1, START_NS + 2e6, false, 0],
+  );
   poller.add("x");
   assertEquals(wait.isReady!(), true);
 });
@@ -77,12 +74,10 @@ Deno.test("polling: poll clears old results, skips negative descriptors, and wai
     node.longs(A, 3),
     [pollfd(0, IN), pollfd(-1, IN), pollfd(4, OUT)].map(Number),
   );
-  assertEquals([
-    node.copies,
-    wait.untilNs,
-    wait.isReady!(),
-    wait.finish("timeout"),
-  ], [2, START_NS + 10e6, false, 0]);
+  assertEquals(
+    [node.copies, wait.untilNs, wait.isReady!(), wait.finish("timeout")],
+    [2, START_NS + 10e6, false, 0],
+  );
   full.capacity = 1;
   assertEquals(wait.isReady!(), true);
   wait.release!();
@@ -111,11 +106,10 @@ Deno.test("polling: select watches each set for its own event, below its limit",
     node.put(C, 1 << 10),
     0,
   );
-  assertEquals([wait.isReady!(), wait.untilNs, wait.finish("ready")], [
-    false,
-    Infinity,
-    undefined,
-  ]);
+  assertEquals(
+    [wait.isReady!(), wait.untilNs, wait.finish("ready")],
+    [false, Infinity, undefined],
+  );
   input!.add("x");
   assertEquals(wait.isReady!(), true);
   input!.take();
@@ -138,19 +132,22 @@ for (
     node.put(A, 3, 7);
     node.put(D, node.put(B, 6));
     const wait = node.wait(name, ...args);
-    assertEquals([wait.untilNs, wait.blocked], [
-      START_NS + 3e9 + 7 * unitNs,
-      blocked,
-    ]);
+    assertEquals(
+      [wait.untilNs, wait.blocked],
+      [START_NS + 3e9 + 7 * unitNs, blocked],
+    );
     node.clock.ns += 1e9;
     const after = wait.finish("ready") as After;
     node.put(A, 1, 1); // the kernel writes the real time
     assertEquals([after(5), node.longs(A, 2)], [5, [2, 7]]);
     node.clock.ns = wait.untilNs;
-    assertEquals([wait.finish("timeout"), node.longs(A, 2)], [undefined, [
-      0,
-      0,
-    ]]);
+    assertEquals(
+      [wait.finish("timeout"), node.longs(A, 2)],
+      [undefined, [
+        0,
+        0,
+      ]],
+    );
   });
 }
 

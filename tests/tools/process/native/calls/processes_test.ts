@@ -25,20 +25,19 @@ function start(node: FakeNode, event: number, call: number, ...args: number[]) {
 Deno.test("processes: a new thread gets the next virtual id, also in its creator's memory", () => {
   using node = new FakeNode();
   const thread = start(node, 3, CLONE, THREAD | PARENT_SETTID, 0, A, B);
-  assertEquals([thread.tid, thread.id, node.main.after!(200)], [
-    200,
-    ID + 1,
-    ID + 1,
-  ]);
+  assertEquals(
+    [thread.tid, thread.id, node.main.after!(200)],
+    [200, ID + 1, ID + 1],
+  );
   assertEquals([node.longs(A, 1), node.longs(B, 1)], [[ID + 1], [0]]);
-  assertEquals([node.main.process.hasThreads, node.main.wait], [
-    true,
-    undefined,
-  ]);
-  assertEquals([node.callIn(thread, "getpid"), node.callIn(thread, "gettid")], [
-    ID,
-    ID + 1,
-  ]);
+  assertEquals(
+    [node.main.process.hasThreads, node.main.wait],
+    [true, undefined],
+  );
+  assertEquals(
+    [node.callIn(thread, "getpid"), node.callIn(thread, "gettid")],
+    [ID, ID + 1],
+  );
   assertEquals(node.after("set_tid_address")(PID), ID);
 });
 
@@ -61,47 +60,48 @@ Deno.test("processes: after vfork, no signal wakes the parent before its child h
   using node = new FakeNode();
   const child = start(node, 2, VFORK, THREAD); // vfork has no flags
   const wait = node.main.wait!;
-  assertEquals([wait.isReady!(), wait.untilNs, wait.blocked], [
-    false,
-    Infinity,
-    -1n,
-  ]);
+  assertEquals(
+    [wait.isReady!(), wait.untilNs, wait.blocked],
+    [false, Infinity, -1n],
+  );
   child.process.execCount++;
-  assertEquals([
-    wait.isReady!(),
-    wait.finish("ready"),
-    hasLeft(node.main.process),
-  ], [true, undefined, false]);
+  assertEquals(
+    [wait.isReady!(), wait.finish("ready"), hasLeft(node.main.process)],
+    [true, undefined, false],
+  );
 });
 
 Deno.test("processes: groups are virtual", () => {
   using node = new FakeNode();
   const child = node.addChild();
-  assertEquals([
-    node.call("setpgid", child.id, 0),
-    node.call("getpgid", child.id),
-    node.call("getpgid", 0),
-  ], [0, child.id, ID]);
-  assertEquals([node.callIn(child, "setpgid", 0, 77), child.process.group], [
-    0,
-    77,
-  ]);
-  assertEquals([node.callIn(child, "setsid"), child.process.group], [
-    child.id,
-    child.id,
-  ]);
-  assertEquals([node.call("setpgid", PID, 0), node.call("getpgid", PID)], [
-    -ESRCH,
-    -ESRCH,
-  ]);
+  assertEquals(
+    [
+      node.call("setpgid", child.id, 0),
+      node.call("getpgid", child.id),
+      node.call("getpgid", 0),
+    ],
+    [0, child.id, ID],
+  );
+  assertEquals(
+    [node.callIn(child, "setpgid", 0, 77), child.process.group],
+    [0, 77],
+  );
+  assertEquals(
+    [node.callIn(child, "setsid"), child.process.group],
+    [child.id, child.id],
+  );
+  assertEquals(
+    [node.call("setpgid", PID, 0), node.call("getpgid", PID)],
+    [-ESRCH, -ESRCH],
+  );
 });
 
 Deno.test("processes: the kernel gets a real id, and the program gets its argument back", () => {
   using node = new FakeNode();
-  assertEquals([node.call("prlimit64", 0), node.call("prlimit64", 1)], [
-    undefined,
-    -ESRCH,
-  ]);
+  assertEquals(
+    [node.call("prlimit64", 0), node.call("prlimit64", 1)],
+    [undefined, -ESRCH],
+  );
   const after = node.after("prlimit64", ID, 7);
   assertEquals(node.task(PID).args.slice(0, 2), [PID, 7]);
   assertEquals([after(-1), node.main.long(0)], [-1, ID]);
@@ -111,16 +111,16 @@ Deno.test("processes: the first thread exits last, unless it ends the whole proc
   using node = new FakeNode();
   const other = node.addThread();
   const wait = node.wait("exit");
-  assertEquals([node.callIn(other, "exit"), wait.isReady!()], [
-    undefined,
-    false,
-  ]);
+  assertEquals(
+    [node.callIn(other, "exit"), wait.isReady!()],
+    [undefined, false],
+  );
   node.tasks.remove(other);
   assertEquals([wait.isReady!(), node.main.isExiting], [true, false]);
-  assertEquals([node.call("exit_group"), node.main.isExiting], [
-    undefined,
-    true,
-  ]);
+  assertEquals(
+    [node.call("exit_group"), node.main.isExiting],
+    [undefined, true],
+  );
 });
 
 Deno.test("processes: wait4 waits for the named child, and hides its real id and its usage", () => {
@@ -141,10 +141,10 @@ Deno.test("processes: wait4 for any child ends with the first one, or at once wi
   using node = new FakeNode();
   assertEquals(node.wait("wait4", -1).isReady!(), true);
   const [child] = [node.addChild(), node.addChild()];
-  assertEquals([
-    node.after("wait4", -1, 0, WNOHANG, node.put(A, 5))(0),
-    node.longs(A, 1),
-  ], [0, [5]]);
+  assertEquals(
+    [node.after("wait4", -1, 0, WNOHANG, node.put(A, 5))(0), node.longs(A, 1)],
+    [0, [5]],
+  );
   assertEquals(node.task(PID).args[0], -1);
   node.after("wait4", 77, 0, WNOHANG);
   assertEquals(node.task(PID).args[0], 77);

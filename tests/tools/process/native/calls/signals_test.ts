@@ -16,16 +16,22 @@ const [ESRCH, EAGAIN, EINVAL] = [3, 11, 22];
 Deno.test("signal calls: a thread is named by its virtual id, and signal 0 only tests that", () => {
   using node = new FakeNode();
   const { id } = node.addThread();
-  assertEquals([
-    node.call("tgkill", ID, id, 10),
-    node.call("tkill", id, 64),
-    node.call("tkill", id, 0),
-  ], [0, 0, 0]);
-  assertEquals([
-    node.call("tkill", PID, 10),
-    node.call("tkill", id, 65),
-    node.call("tkill", id, -1),
-  ], [-ESRCH, -EINVAL, -EINVAL]);
+  assertEquals(
+    [
+      node.call("tgkill", ID, id, 10),
+      node.call("tkill", id, 64),
+      node.call("tkill", id, 0),
+    ],
+    [0, 0, 0],
+  );
+  assertEquals(
+    [
+      node.call("tkill", PID, 10),
+      node.call("tkill", id, 65),
+      node.call("tkill", id, -1),
+    ],
+    [-ESRCH, -EINVAL, -EINVAL],
+  );
   assertEquals(node.takeLog(), ["tgkill 100 101 10", "tgkill 100 101 64"]);
 });
 
@@ -40,12 +46,10 @@ Deno.test("signal calls: kill reaches a process or a group, but only within the 
   assertEquals(kill(ID), [0, "tgkill 100 100 10"]);
   assertEquals(kill(0), [0, "tgkill 100 100 10", "tgkill 101 101 10"]);
   assertEquals(kill(-apart.id), [0, "tgkill 102 102 10"]);
-  assertEquals([kill(PID), kill(-1), kill(ID, 65), kill(ID, 0)], [
-    [-ESRCH],
-    [-ESRCH],
-    [-EINVAL],
-    [0],
-  ]);
+  assertEquals(
+    [kill(PID), kill(-1), kill(ID, 65), kill(ID, 0)],
+    [[-ESRCH], [-ESRCH], [-EINVAL], [0]],
+  );
   assertEquals(kill(apart.id, 9), [0, "kill 102 9"]);
   assertEquals(kill(apart.id), [0]); // it has ended, but its parent has not collected it
 });
@@ -70,15 +74,17 @@ Deno.test("signal calls: sigtimedwait times out in virtual time, and hides the s
     node.put(B, 10, 0, PID),
     node.put(C, 2, 0),
   );
-  assertEquals([wait.wanted, wait.untilNs, wait.finish("timeout")], [
-    6n,
-    START_NS + 2e9,
-    -EAGAIN,
-  ]);
-  assertEquals([(wait.finish("signal") as After)(10), node.longs(B, 3)], [10, [
-    10,
-    0,
-    ID,
-  ]]);
+  assertEquals(
+    [wait.wanted, wait.untilNs, wait.finish("timeout")],
+    [6n, START_NS + 2e9, -EAGAIN],
+  );
+  assertEquals(
+    [(wait.finish("signal") as After)(10), node.longs(B, 3)],
+    [10, [
+      10,
+      0,
+      ID,
+    ]],
+  );
   assertThrows(() => node.call("signalfd4"), Unsupported, "signalfd");
 });

@@ -56,9 +56,10 @@ Deno.test("sockets: a connection is refused, and only one to a Unix socket is a 
 
 Deno.test("sockets: the kernel answers netlink, and calls without an address", () => {
   for (const name of ["connect", "bind"] as const) {
-    assertEquals([attempt(name, "1000"), attempt(name, "0000")], [[undefined], [
-      undefined,
-    ]]);
+    assertEquals(
+      [attempt(name, "1000"), attempt(name, "0000")],
+      [[undefined], [undefined]],
+    );
   }
 });
 

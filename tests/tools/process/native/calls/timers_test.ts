@@ -35,9 +35,12 @@ Deno.test("timers: an alarm fires once, and returns the seconds that were left o
   assertEquals([node.call("alarm", 5), pass(node, 1.5)], [0, []]);
   assertEquals([node.call("alarm", 0), node.node.timers.dueNs], [4, Infinity]);
   node.call("setitimer", 0, node.put(A, 1, 0, 9, 0), 0);
-  assertEquals([node.call("alarm", 2), pass(node, 2)], [9, [
-    "tgkill 100 100 14",
-  ]]);
+  assertEquals(
+    [node.call("alarm", 2), pass(node, 2)],
+    [9, [
+      "tgkill 100 100 14",
+    ]],
+  );
   assertEquals(node.node.timers.dueNs, Infinity);
 });
 
@@ -47,17 +50,20 @@ Deno.test("timers: an interval timer repeats, reports its setting, and stops wit
     node.call("setitimer", 0, node.put(A, 2, 0, 1, 5), node.put(B, 9, 9, 9, 9)),
     0,
   );
-  assertEquals([node.longs(B, 4), node.node.timers.dueNs], [
-    [0, 0, 0, 0],
-    START_NS + 1e9 + 5000,
-  ]);
+  assertEquals(
+    [node.longs(B, 4), node.node.timers.dueNs],
+    [[0, 0, 0, 0], START_NS + 1e9 + 5000],
+  );
   assertEquals(pass(node, 6), ["tgkill 100 100 14"]);
-  assertEquals([node.call("getitimer", 0, B), node.longs(B, 4)], [0, [
-    2,
-    0,
-    1,
-    5,
-  ]]);
+  assertEquals(
+    [node.call("getitimer", 0, B), node.longs(B, 4)],
+    [0, [
+      2,
+      0,
+      1,
+      5,
+    ]],
+  );
   node.call("setitimer", 0, node.put(A, 2, 0, 0, 0), 0);
   assertEquals([node.node.timers.dueNs, node.longs(16, 2)], [Infinity, [0, 0]]);
 });
@@ -74,13 +80,13 @@ Deno.test("timers: each process has its own, and those that count CPU time never
 Deno.test("timers: a POSIX timer sends its signal and value to the process, to one thread, or to nobody", () => {
   using node = new FakeNode();
   const { id } = node.addThread();
-  const events = [undefined, [77, 0, 10, 0], [88, 0, 12, 4, id], [
-    0,
-    0,
-    12,
-    4,
-    1,
-  ], [0, 0, 10, 1]];
+  const events = [
+    undefined,
+    [77, 0, 10, 0],
+    [88, 0, 12, 4, id],
+    [0, 0, 12, 4, 1],
+    [0, 0, 10, 1],
+  ];
   assertEquals(events.map((event) => startTimer(node, event)), [1, 2, 3, 4, 5]);
   assertEquals(
     pass(node, 1),
@@ -95,20 +101,23 @@ Deno.test("timers: a POSIX timer sends its signal and value to the process, to o
 
 Deno.test("timers: an absolute time counts on the timer's own clock", () => {
   for (
-    const [clock, seconds] of [[REALTIME, WALL_S + 3], [
-      MONOTONIC,
-      1003,
-    ]] as const
+    const [clock, seconds] of [
+      [REALTIME, WALL_S + 3],
+      [MONOTONIC, 1003],
+    ] as const
   ) {
     using node = new FakeNode();
     node.call("timer_create", clock, 0, B);
     node.call("timer_settime", 1, ABSOLUTE, node.put(A, 0, 7, seconds, 0), 0);
-    assertEquals([node.call("timer_gettime", 1, B), node.longs(B, 4)], [0, [
-      0,
-      7,
-      3,
-      0,
-    ]]);
+    assertEquals(
+      [node.call("timer_gettime", 1, B), node.longs(B, 4)],
+      [0, [
+        0,
+        7,
+        3,
+        0,
+      ]],
+    );
     node.call(
       "timer_settime",
       1,
@@ -124,10 +133,10 @@ Deno.test("timers: a deleted timer, or that of another process, is invalid", () 
   using node = new FakeNode();
   const id = startTimer(node, undefined);
   assertEquals(node.callIn(node.addChild(), "timer_delete", id), -EINVAL);
-  assertEquals([
-    node.call("timer_getoverrun", id),
-    node.call("timer_delete", id),
-  ], [0, 0]);
+  assertEquals(
+    [node.call("timer_getoverrun", id), node.call("timer_delete", id)],
+    [0, 0],
+  );
   for (
     const name of [
       "timer_delete",
@@ -149,10 +158,10 @@ Deno.test("timers: a timerfd is an eventfd that counts the expiries since it was
     node.proc["100/fdinfo/7"] =
       "pos: 0\neventfd-id: 12\n";
   node.proc["100/fdinfo/6"] = "pos: 0\neventfd-id: 13\n";
-  assertEquals([
-    node.after("timerfd_create", MONOTONIC, 0)(-24),
-    node.node.timers.size,
-  ], [-24, 0]);
+  assertEquals(
+    [node.after("timerfd_create", MONOTONIC, 0)(-24), node.node.timers.size],
+    [-24, 0],
+  );
   node.after("timerfd_create", REALTIME)(6);
   const created = node.after("timerfd_create", MONOTONIC, 0x800);
   assertEquals(
@@ -166,12 +175,15 @@ Deno.test("timers: a timerfd is an eventfd that counts the expiries since it was
   );
   pass(node, 6);
   assertEquals(counter.bytes, Buffer.from(longs(3)));
-  assertEquals([node.call("timerfd_gettime", 5, B), node.longs(B, 4)], [0, [
-    2,
-    0,
-    1,
-    0,
-  ]]);
+  assertEquals(
+    [node.call("timerfd_gettime", 5, B), node.longs(B, 4)],
+    [0, [
+      2,
+      0,
+      1,
+      0,
+    ]],
+  );
   node.call("timerfd_settime", 5, 0, A, 0);
   assertEquals(counter.bytes.length, 0);
 });

@@ -23,11 +23,10 @@ Deno.test("transfers: a read of an empty pipe waits, and then goes to the kernel
   using node = new FakeNode();
   const stdin = node.give(0);
   const wait = node.wait("read", 0, A, 9);
-  assertEquals([wait.untilNs, wait.isReady!(), node.main.process.readsInput], [
-    Infinity,
-    false,
-    true,
-  ]);
+  assertEquals(
+    [wait.untilNs, wait.isReady!(), node.main.process.readsInput],
+    [Infinity, false, true],
+  );
   stdin.add("x");
   assertEquals([wait.isReady!(), wait.finish("ready")], [true, undefined]);
   wait.release!();
@@ -70,10 +69,10 @@ Deno.test("transfers: the seed gives all random bytes, at most 64 KiB at once", 
   assertEquals(node.call("read", 3, A + 2, 3), 3);
   assertEquals(node.call("readv", 4, node.put(B, C, 0, A + 5, 4, C, 9), 3), 4);
   assertEquals(node.memory.subarray(A, A + 9), firstRandomBytes(9));
-  assertEquals([node.call("readv", 4, B, 1), node.call("readv", 4, B, -1)], [
-    0,
-    0,
-  ]);
+  assertEquals(
+    [node.call("readv", 4, B, 1), node.call("readv", 4, B, -1)],
+    [0, 0],
+  );
   assertEquals([node.call("getrandom", A, 100_000), node.copies], [65_536, 0]);
 });
 
@@ -82,11 +81,14 @@ Deno.test("transfers: the kernel performs a write that is short, non-blocking, o
   node.give(3);
   node.give(4, {}, NONBLOCK);
   node.give(5, { mode: MODE.regular });
-  assertEquals([
-    node.call("write", 3, A, 4096),
-    node.call("write", 4, A, 5000),
-    node.call("write", 5, A, 5000),
-  ], [undefined, undefined, undefined]);
+  assertEquals(
+    [
+      node.call("write", 3, A, 4096),
+      node.call("write", 4, A, 5000),
+      node.call("write", 5, A, 5000),
+    ],
+    [undefined, undefined, undefined],
+  );
   node.give(6, { capacity: 0 });
   assertEquals(node.wait("write", 6, A, 1).isReady!(), false);
 });
@@ -96,16 +98,14 @@ Deno.test("transfers: Gyre performs a long write in pieces, as the reader makes 
   const pipe = node.give(3, { capacity: 8192 });
   node.memory.fill("ab", A, A + 9000);
   const wait = node.wait("writev", 3, node.put(0x8000, A, 9000, A + 1, 1), 2);
-  assertEquals([wait.isReady!(), wait.untilNs, wait.finish("signal")], [
-    true,
-    Infinity,
-    undefined,
-  ]);
-  assertEquals([
-    wait.finish("ready") === wait,
-    wait.isReady!(),
-    wait.finish("signal"),
-  ], [true, false, 8192]);
+  assertEquals(
+    [wait.isReady!(), wait.untilNs, wait.finish("signal")],
+    [true, Infinity, undefined],
+  );
+  assertEquals(
+    [wait.finish("ready") === wait, wait.isReady!(), wait.finish("signal")],
+    [true, false, 8192],
+  );
   const first = pipe.take();
   assertEquals(wait.finish("ready"), 9001);
   assertEquals(
@@ -125,10 +125,10 @@ Deno.test("transfers: a long write to a broken pipe returns its progress, or els
   ];
   begun.finish("ready");
   pipe.isBroken = true;
-  assertEquals([begun.finish("ready"), fresh.finish("ready")], [
-    4096,
-    undefined,
-  ]);
+  assertEquals(
+    [begun.finish("ready"), fresh.finish("ready")],
+    [4096, undefined],
+  );
 });
 
 Deno.test("transfers: a huge write is unsupported", () => {
@@ -173,10 +173,10 @@ Deno.test("transfers: a write that a tick has found blocked takes 20 ms, and the
     return awaitRoom(node.main);
   };
   const stdout = node.give(1, { capacity: 0 });
-  assertEquals([interrupt("read", -512), interrupt("write", 5)], [
-    undefined,
-    undefined,
-  ]);
+  assertEquals(
+    [interrupt("read", -512), interrupt("write", 5)],
+    [undefined, undefined],
+  );
   const wait = interrupt("write", -512)!;
   assertEquals([wait.untilNs, wait.isImposed], [START_NS + 20e6, true]);
   assertEquals((wait.finish("timeout") as Wait).isReady!(), false);
