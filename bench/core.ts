@@ -1,5 +1,5 @@
 /** Compares the CPU time and start-up of a node in the working tree with those at an earlier commit, and with a bare program. */
-import { formatThousands } from "../lib/util/format_thousands.ts";
+import { formatThousands } from "../lib/tools/util/format_thousands.ts";
 import { mainOf } from "./commit.ts";
 import type { Benchmark, Sample, Suite } from "./harness.ts";
 import { gyreAt, nodes } from "./nodes.ts";

@@ -15,7 +15,7 @@ import { ProgramText } from "../lib/tools/source_lines/program_text.ts";
 import { RunCounts } from "../lib/tools/source_lines/run_counts.ts";
 import { openSourceFiles } from "../lib/tools/source_lines/source_files.ts";
 import { findTasks } from "../lib/tools/source_lines/tasks.ts";
-import { alignColumns } from "../lib/util/columns.ts";
+import { alignColumns } from "../lib/tools/util/columns.ts";
 
 const [SMALL, LARGE] = [1500, 15_000];
 const ROUNDS = 5;

@@ -1,6 +1,6 @@
 /** Lists the modules that a build must include although no import names them. */
 import { COMMANDS } from "../lib/commands/commands.ts";
-import { EXPORTS } from "../lib/util/installation.ts";
+import { EXPORTS } from "../lib/tools/util/installation.ts";
 
 /** The modules that the commands load by computed names, as paths in `lib/` without extension. */
 export const ENTRIES: readonly string[] = [

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { findProgram } from "../lib/tools/process/find_program.ts";
 import { isWindows } from "../lib/tools/system/system.ts";
 import { nonEmpty } from "../lib/util/command_line.ts";
-import { quoted } from "../lib/util/shell.ts";
+import { quoted } from "../lib/tools/util/shell.ts";
 import { readTask } from "./options.ts";
 
 /** Marks a script as this task's, so that it may be replaced. */

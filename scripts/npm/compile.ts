@@ -48,7 +48,7 @@ async function runTool(
 function writeSources(dir: string): void {
   cpSync(join(root, "lib"), join(dir, "lib"), {
     recursive: true,
-    // These files are no modules. `lib/util/embedded.ts` has their texts.
+    // These files are no modules. `lib/tools/util/embedded.ts` has their texts.
     filter: (path) => basename(path) !== "embedded",
   });
   const command = Deno.readTextFileSync(join(root, "scripts/npm/gyre.ts"));

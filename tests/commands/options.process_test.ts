@@ -22,7 +22,7 @@ import {
   parseWithoutHelp,
   UsageError,
 } from "../../lib/util/command_line.ts";
-import { quoted } from "../../lib/util/shell.ts";
+import { quoted } from "../../lib/tools/util/shell.ts";
 import { test } from "../support/permissions.ts";
 import { replaced } from "../support/replaced.ts";
 import { GO, inFolder } from "../support/commands/folder.ts";

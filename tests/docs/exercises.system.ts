@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { chmodSync, cpSync, rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { quoted } from "../../lib/util/shell.ts";
+import { quoted } from "../../lib/tools/util/shell.ts";
 import { documented, patternOf } from "../support/documented.ts";
 import { byForm } from "../support/form.ts";
 import { GYRE } from "../support/gyre.ts";

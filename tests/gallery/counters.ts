@@ -2,7 +2,7 @@
 import type { Profiler } from "node:inspector";
 import { Session } from "node:inspector/promises";
 import { join } from "node:path";
-import { LIB_URL } from "../../lib/util/installation.ts";
+import { LIB_URL } from "../../lib/tools/util/installation.ts";
 
 /** Ends a count, and returns its results. */
 export type EndCount = () => Promise<Profiler.ScriptCoverage[]>;

@@ -1,6 +1,6 @@
 /** Finds the commands that Gyre suggests, and checks the promises that need no further run of a node. */
 import { assert, assertEquals } from "@std/assert";
-import { splitWords } from "../../lib/util/shell_words.ts";
+import { splitWords } from "../../lib/tools/util/shell_words.ts";
 import type { Gyre } from "./gyre.ts";
 
 export interface Suggestion {

@@ -125,9 +125,9 @@ const LIB = {
   util: "",
   core: "rpc node stdio",
   protocols: "peers raft nats solutions",
-  testing: "checkers maelstrom unit trace elections causes diagram sim",
+  testing: "util checkers maelstrom unit trace elections causes diagram sim",
   tools:
-    "system languages modules process up runner diagnosis source report debugging source_lines search leaks",
+    "util system languages modules process up runner diagnosis source report debugging source_lines search leaks",
   commands: "",
 };
 const LAYERS = Object.entries(LIB).flatMap(([folder, subfolders]) =>

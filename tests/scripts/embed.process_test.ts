@@ -9,13 +9,13 @@ import {
   PROBE_POLL_MS,
   PROBE_VARIABLE,
 } from "../../lib/tools/languages/shared/probe.ts";
-import { EMBEDDED } from "../../lib/util/embedded.ts";
+import { EMBEDDED } from "../../lib/tools/util/embedded.ts";
 import { readEmbedded } from "../../scripts/embed.ts";
 import { temporaryFolder, test } from "../support/permissions.ts";
 
 const texts: Record<string, string> = EMBEDDED;
 
-test("lib/util/embedded.ts is up to date", () => {
+test("lib/tools/util/embedded.ts is up to date", () => {
   const files = readEmbedded();
   const stale = Object.keys({ ...files, ...texts })
     .filter((name) => files[name] !== texts[name]);

@@ -6,7 +6,7 @@ import config from "../../deno.json" with { type: "json" };
 import manifest from "../../package.json" with { type: "json" };
 import { type Files, readFiles } from "../../lib/tools/process/files.ts";
 import { readPackage } from "../../lib/commands/new/package.ts";
-import { EXPORTS } from "../../lib/util/installation.ts";
+import { EXPORTS } from "../../lib/tools/util/installation.ts";
 import { root } from "../support/root.ts";
 import { test } from "../support/permissions.ts";
 

@@ -1,7 +1,7 @@
 /** Runs commands as people type them: on a terminal, and without the variables of CI. */
 import { assertEquals } from "@std/assert";
 import { stripVTControlCharacters } from "node:util";
-import { quotedForSh } from "../../lib/util/shell.ts";
+import { quotedForSh } from "../../lib/tools/util/shell.ts";
 import { root } from "./root.ts";
 
 /** The README's way to get Deno. */

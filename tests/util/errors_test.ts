@@ -5,7 +5,7 @@ import {
   isRpcError,
   RpcError,
 } from "../../lib/util/errors.ts";
-import { OptionError } from "../../lib/util/option_error.ts";
+import { OptionError } from "../../lib/testing/util/option_error.ts";
 
 Deno.test("errors: of Maelstrom's codes, only a timeout and a crash are indefinite", () => {
   assertEquals(Object.values(ErrorCode).filter((code) => !isDefinite(code)), [

@@ -8,7 +8,7 @@ import {
   UsageError,
 } from "../../util/command_line.ts";
 import { orElse } from "../../util/or_else.ts";
-import { quoted } from "../../util/shell.ts";
+import { quoted } from "../../tools/util/shell.ts";
 import { isChallengeWord, leadingChallenges } from "./arguments.ts";
 import type { ChallengeCommand } from "./command.ts";
 import { commonValues } from "./common_values.ts";

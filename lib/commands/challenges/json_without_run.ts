@@ -6,7 +6,7 @@ import {
 import type { WorkloadError } from "../../tools/modules/workload_error.ts";
 import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
 import { resultText } from "../../tools/report/terminal/result_text.ts";
-import type { Hider } from "../../util/secrets.ts";
+import type { Hider } from "../../testing/util/secrets.ts";
 import { UsageError } from "../../util/usage.ts";
 import type { CommonValues } from "./common_values.ts";
 import { formatJson } from "./shared_output.ts";

@@ -5,7 +5,7 @@ import {
 } from "../../tools/report/secrets/hider.ts";
 import { hideInJson } from "../../tools/report/secrets/json.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
-import type { Hider } from "../../util/secrets.ts";
+import type { Hider } from "../../testing/util/secrets.ts";
 import type { CommonValues } from "./common_values.ts";
 
 /** Formats a value as one line of JSON, without secrets. */

@@ -5,7 +5,7 @@
  */
 import { execFile, type ExecFileOptions } from "node:child_process";
 import process from "node:process";
-import { plainText } from "../../util/plain_text.ts";
+import { plainText } from "../../tools/util/plain_text.ts";
 import type { NodeCommand } from "../../tools/languages/runtime.ts";
 import {
   createRunFolder,

@@ -22,7 +22,7 @@ import {
   withStore,
 } from "../../tools/report/terminal/command_result.ts";
 import { onAbort } from "../../util/on_abort.ts";
-import { registerSecrets } from "../../util/shorten.ts";
+import { registerSecrets } from "../../testing/util/shorten.ts";
 import type { RunContext, TaskResult } from "../challenges/command.ts";
 import { computer } from "../shared/computer.ts";
 import { describeRepeat, withSeed } from "../suggestions/same_command.ts";

@@ -6,7 +6,7 @@ import { isInside } from "../../tools/languages/shared/folders.ts";
 import { type Files, writeFiles } from "../../tools/process/files.ts";
 import { runCommand, UsageError } from "../../util/command_line.ts";
 import { errorCode, errorMessage } from "../../util/describe_error.ts";
-import { quoted } from "../../util/shell.ts";
+import { quoted } from "../../tools/util/shell.ts";
 import type { Self } from "../commands.ts";
 import { NEW } from "./flags.ts";
 import { ownPackage } from "./package.ts";

@@ -10,7 +10,7 @@ import {
   readAsset,
 } from "../../tools/process/assets.ts";
 import { type Files, readFiles, unpack } from "../../tools/process/files.ts";
-import { IS_PACKAGE, LIB_URL } from "../../util/installation.ts";
+import { IS_PACKAGE, LIB_URL } from "../../tools/util/installation.ts";
 
 /** The name of each step of a checkout's build. */
 const STEP_NAMES: Readonly<Record<Asset, string>> = {

@@ -3,8 +3,8 @@ import { Buffer } from "node:buffer";
 import { isAbsolute, join, relative, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { type Files, readFiles } from "../../tools/process/files.ts";
-import { EXPORTS, IS_SOURCE, LIB_URL } from "../../util/installation.ts";
-import { quotedForSh } from "../../util/shell.ts";
+import { EXPORTS, IS_SOURCE, LIB_URL } from "../../tools/util/installation.ts";
+import { quotedForSh } from "../../tools/util/shell.ts";
 
 /** The runtimes that have a template. */
 export const RUNTIMES = ["deno", "node"] as const;

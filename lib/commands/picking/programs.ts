@@ -8,7 +8,7 @@ import {
 import { sourceAt } from "../../tools/languages/source.ts";
 import { memoized } from "../../util/memoized.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
-import { quoted } from "../../util/shell.ts";
+import { quoted } from "../../tools/util/shell.ts";
 import {
   findMainProgram,
   findTopProgram,

@@ -1,8 +1,8 @@
 /** The messages that tell the user which program Gyre has chosen, or why it can't choose one. */
-import { plainText } from "../../util/plain_text.ts";
+import { plainText } from "../../tools/util/plain_text.ts";
 import { ProgramError } from "../../tools/languages/shared/program_errors.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
-import { quoted } from "../../util/shell.ts";
+import { quoted } from "../../tools/util/shell.ts";
 import type { Start } from "../challenges/edit_request.ts";
 import { isProgram, isRunnable } from "./main_program.ts";
 import { fits, type NamedFile, type Stated } from "./pick_program.ts";

@@ -4,7 +4,7 @@ import { dirname, resolve } from "node:path";
 import { assetPath, readAsset } from "../../tools/process/assets.ts";
 import { runCommand, UsageError } from "../../util/command_line.ts";
 import { errorCode, errorMessage } from "../../util/describe_error.ts";
-import { IS_SOURCE } from "../../util/installation.ts";
+import { IS_SOURCE } from "../../tools/util/installation.ts";
 import type { Self } from "../commands.ts";
 import { serveLocally } from "../shared/local_server.ts";
 import { PLAYGROUND } from "./flags.ts";

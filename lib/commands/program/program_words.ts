@@ -9,7 +9,7 @@ import {
   findProgram,
   withExtension,
 } from "../../tools/process/find_program.ts";
-import { splitWords } from "../../util/shell_words.ts";
+import { splitWords } from "../../tools/util/shell_words.ts";
 
 /** The values of `--bin` and `--env`, and the arguments after `--`. */
 export interface ProgramWords {

@@ -9,7 +9,7 @@ import { ReplayView } from "../../tools/debugging/replay_view.ts";
 import type { NodeCommand } from "../../tools/languages/runtime.ts";
 import { paintFor } from "../../tools/report/terminal/verdict_colour.ts";
 import { onInterrupt } from "../../tools/system/interrupt.ts";
-import { quoted } from "../../util/shell.ts";
+import { quoted } from "../../tools/util/shell.ts";
 import { EXIT_INTERRUPTED } from "../commands.ts";
 import type { ReplayArguments } from "./flags.ts";
 

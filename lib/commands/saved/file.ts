@@ -6,7 +6,7 @@ import {
   describeCharacter,
   escapeInvisible,
   oddCharacters,
-} from "../../util/characters.ts";
+} from "../../tools/util/characters.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 import { orElse } from "../../util/or_else.ts";

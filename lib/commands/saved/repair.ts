@@ -1,5 +1,8 @@
 /** Turns the text of `gyre.json` into JSON, even if it was copied from a page. */
-import { describeCharacter, oddCharacters } from "../../util/characters.ts";
+import {
+  describeCharacter,
+  oddCharacters,
+} from "../../tools/util/characters.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { JSON_STRING } from "../../util/exact_json.ts";
 import {

@@ -2,7 +2,7 @@
 import type { OpenRun } from "../../tools/debugging/stored_run.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { plural } from "../../util/plural.ts";
-import { quoted } from "../../util/shell.ts";
+import { quoted } from "../../tools/util/shell.ts";
 
 /** Returns the notes for stderr that follow a run's events. */
 export function closingNotes({ leftOut, repeat }: OpenRun): string[] {

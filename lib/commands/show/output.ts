@@ -1,6 +1,6 @@
 /** The standard output of `gyre show`, which may be far larger than a pipe's buffer. */
 import process from "node:process";
-import { sanitizeForTerminal } from "../../util/sanitize_for_terminal.ts";
+import { sanitizeForTerminal } from "../../tools/util/sanitize_for_terminal.ts";
 
 /** Writes lines to stdout in batches, no faster than its reader takes them. */
 export class BatchedOutput {

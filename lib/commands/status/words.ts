@@ -4,7 +4,7 @@ import type {
   VoterStatus,
 } from "../../protocols/nats/election.ts";
 import type { ClusterStatus, NodeStatus } from "../../tools/up/status.ts";
-import { alignColumns } from "../../util/columns.ts";
+import { alignColumns } from "../../tools/util/columns.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
 

@@ -1,6 +1,6 @@
 /** Corrects a command line whose `--bin` is a whole command, such as "./node --fast". */
 import { type Flags, UsageError } from "../../util/command_line.ts";
-import { quoted } from "../../util/shell.ts";
+import { quoted } from "../../tools/util/shell.ts";
 import {
   endOfOptions,
   envFlags,

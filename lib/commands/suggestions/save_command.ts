@@ -1,7 +1,7 @@
 /** The commands that record a program in `gyre.json`. */
 import { ProgramError } from "../../tools/languages/shared/program_errors.ts";
 import type { Flags } from "../../util/command_line.ts";
-import { plainText } from "../../util/plain_text.ts";
+import { plainText } from "../../tools/util/plain_text.ts";
 import { leadingChallenges, singleRequest } from "../challenges/arguments.ts";
 import { commonValues } from "../challenges/common_values.ts";
 import { envFlags, programArguments } from "../challenges/raw_arguments.ts";

@@ -1,5 +1,5 @@
 /** Joins the words of a suggested command for the user's shell. */
-import { quoted } from "../../util/shell.ts";
+import { quoted } from "../../tools/util/shell.ts";
 
 /**
  * Joins the words that start Gyre. If npx started Deno, the command uses npx

@@ -1,7 +1,7 @@
 /** The results of several challenges with `--json`: a line of JSON for each row. */
 import { runOf } from "../../tools/report/terminal/command_result.ts";
 import { resultJson } from "../../tools/report/terminal/result_text.ts";
-import type { Hider } from "../../util/secrets.ts";
+import type { Hider } from "../../testing/util/secrets.ts";
 import type { CommonValues } from "../challenges/common_values.ts";
 import { jsonOfPlainResult } from "../challenges/json_without_run.ts";
 import { formatJson } from "../challenges/shared_output.ts";

@@ -1,5 +1,5 @@
 /** The labels of a table's rows. A label has the row's challenge and its program. */
-import { alignColumns } from "../../util/columns.ts";
+import { alignColumns } from "../../tools/util/columns.ts";
 import { describeProgram } from "../picking/words.ts";
 import type { Row } from "./row.ts";
 

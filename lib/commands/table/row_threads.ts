@@ -2,7 +2,7 @@
 import { startThread, type Thread } from "../../tools/process/worker_thread.ts";
 import { runOf } from "../../tools/report/terminal/command_result.ts";
 import { parseExact, stringifyExact } from "../../util/exact_json.ts";
-import { moduleUrl } from "../../util/installation.ts";
+import { moduleUrl } from "../../tools/util/installation.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { resultOfError } from "../challenges/attempt.ts";
 import type { RunContext, Task, TaskResult } from "../challenges/command.ts";

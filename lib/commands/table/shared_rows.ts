@@ -1,7 +1,7 @@
 /** Prepares the rows of a table for the outputs that people share: `--json` and the stored table. */
 import { withoutValues } from "../../tools/report/secrets/env_file.ts";
 import { shareResult } from "../../tools/report/secrets/shared_result.ts";
-import type { Hider } from "../../util/secrets.ts";
+import type { Hider } from "../../testing/util/secrets.ts";
 import type { CommonValues } from "../challenges/common_values.ts";
 import { createCommandHider } from "../challenges/shared_output.ts";
 import type { EndedRow, Row } from "./row.ts";

@@ -1,7 +1,7 @@
 /** Lays out the results of several challenges as a table. */
 import { isReservedPass } from "../../tools/diagnosis/analysis/ending.ts";
 import { reservedPassesText } from "../../tools/diagnosis/words/ending_words.ts";
-import { plainText } from "../../util/plain_text.ts";
+import { plainText } from "../../tools/util/plain_text.ts";
 import {
   type Paint,
   PLAIN,

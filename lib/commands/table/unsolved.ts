@@ -4,7 +4,7 @@
  * that it doesn't solve yet, so that those don't count as failures.
  */
 import { HOW_TO_PASS_ARGUMENTS } from "../../tools/diagnosis/notes.ts";
-import { plainText } from "../../util/plain_text.ts";
+import { plainText } from "../../tools/util/plain_text.ts";
 import {
   type PlainResult,
   plainResult,

@@ -25,7 +25,7 @@ import {
   UsageError,
 } from "../../util/command_line.ts";
 import { formatHelpEntry } from "../../util/help.ts";
-import { HIDDEN } from "../../util/secrets.ts";
+import { HIDDEN } from "../../testing/util/secrets.ts";
 import { COMMANDS } from "../commands.ts";
 
 const parseCount = numberIn({ min: 1 });

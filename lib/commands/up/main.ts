@@ -9,7 +9,7 @@ import { onInterrupt } from "../../tools/system/interrupt.ts";
 import { Host, type HostOptions } from "../../tools/up/host.ts";
 import { runCommand, UsageError } from "../../util/command_line.ts";
 import { errorMessage } from "../../util/describe_error.ts";
-import { quoted } from "../../util/shell.ts";
+import { quoted } from "../../tools/util/shell.ts";
 import type { Self } from "../commands.ts";
 import { UP, type UpArguments } from "./flags.ts";
 import { chooseProgram } from "./program.ts";

@@ -2,7 +2,7 @@
  * Builds the sentences that describe a run, for the terminal and for web pages.
  */
 import { canonicalStart } from "../../util/canonical.ts";
-import { shorten } from "../../util/shorten.ts";
+import { shorten } from "../util/shorten.ts";
 import type { HistoryEntry } from "../checkers/history.ts";
 import type { TracedMessage } from "./messages/message.ts";
 

@@ -3,7 +3,7 @@
  * registers a callback for each RPC that it sends. It must remove the callback when
  * the reply arrives, or else 2 to 3 s after sending.
  */
-import { countLeading } from "../../util/count_leading.ts";
+import { countLeading } from "./count_leading.ts";
 import type { HistoryEntry } from "./history.ts";
 import { countCovering, type Span } from "./spans.ts";
 

@@ -1,6 +1,6 @@
 /** Checks the results and the errors of the callback exercise's `reap_expired_callbacks`. */
 import { plural } from "../../util/plural.ts";
-import { shortenMiddle } from "../../util/shorten.ts";
+import { shortenMiddle } from "../util/shorten.ts";
 import type { CallbackEvent, Scan } from "./callback_events.ts";
 import { type Problem, problem, toFailures, toFindings } from "./finding.ts";
 import type { Finding } from "./history.ts";

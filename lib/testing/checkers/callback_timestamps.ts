@@ -1,5 +1,5 @@
 /** Checks that a node of the callback exercise removes each timestamp with its callback. */
-import { countLeading } from "../../util/count_leading.ts";
+import { countLeading } from "./count_leading.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
 import { callProblem } from "./callback_calls.ts";

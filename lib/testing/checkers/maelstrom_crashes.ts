@@ -1,6 +1,6 @@
 /** Finds results that are valid, but would crash Maelstrom's own checkers. */
 import { canonical } from "../../util/canonical.ts";
-import { isJsonNumber } from "../../util/json_types.ts";
+import { isJsonNumber } from "../util/json_types.ts";
 import { type Problem, problem, toFindings } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import {

@@ -1,5 +1,5 @@
 /** Counts the spans of time that cover each of many periods, without comparing all pairs. */
-import { countLeading } from "../../util/count_leading.ts";
+import { countLeading } from "./count_leading.ts";
 
 /** A span of time in ms. Its bounds may be infinite, and in either order. */
 export interface Span {

@@ -3,7 +3,7 @@
  * service.
  */
 import { show } from "../../core/rpc/message.ts";
-import { OptionError } from "../../util/option_error.ts";
+import { OptionError } from "../util/option_error.ts";
 import { isClient } from "../causes/messages/message.ts";
 import { isSetUpClient } from "../maelstrom/clients.ts";
 import type { KnownEvent } from "../trace/known_event.ts";

@@ -2,7 +2,7 @@
  * Writes the markup of SVG elements. Functions that take a point round its y
  * coordinate, and write its x coordinate as given.
  */
-import { escape } from "../../util/html.ts";
+import { escape } from "../util/html.ts";
 
 /**
  * The control characters other than line feed and tab. The class is a double

@@ -3,7 +3,7 @@
  * it requests, and cuts it off. The runner and the simulator both use it.
  */
 import { Random } from "../../util/random.ts";
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 import type { HistoryEntry } from "../checkers/history.ts";
 import type {
   FaultWindow,

@@ -5,7 +5,7 @@
  * next partition begins.
  */
 import { Random } from "../../util/random.ts";
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 import type { Move, PeerMessage } from "./leader_watch.ts";
 import type { CutStep } from "./plan.ts";
 

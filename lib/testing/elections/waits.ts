@@ -2,7 +2,7 @@
  * Runs steps that wait for events. The simulator's clock doesn't wait for
  * promises, so the steps are a generator.
  */
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 
 /** A wait that ends when its condition holds, or else after its time. */
 export interface Wait {

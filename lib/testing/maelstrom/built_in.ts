@@ -7,7 +7,7 @@ import type { ConsistencyModel } from "../checkers/consistency.ts";
 import type { Finding, HistoryEntry, Operation } from "../checkers/history.ts";
 import { finalReads } from "../checkers/reads.ts";
 import type { Message } from "../../core/rpc/message.ts";
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 
 /**
  * Options that change which operations are generated, and how they are checked.

@@ -2,8 +2,8 @@
 import { canonical } from "../../util/canonical.ts";
 import type { Facts } from "../checkers/facts.ts";
 import type { Body } from "../../core/rpc/message.ts";
-import { isJsonNumber, isJsonObject } from "../../util/json_types.ts";
-import { excerpt } from "../../util/shorten.ts";
+import { isJsonNumber, isJsonObject } from "../util/json_types.ts";
+import { excerpt } from "../util/shorten.ts";
 
 /**
  * The expected type of a value. Like Maelstrom, `listOf` accepts `null` as an

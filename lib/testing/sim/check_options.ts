@@ -2,7 +2,7 @@
  * Validates the options of a simulation, which may come from plain JavaScript
  * or from a link.
  */
-import { OptionError } from "../../util/option_error.ts";
+import { OptionError } from "../util/option_error.ts";
 import { checkNames } from "../../util/check_names.ts";
 import { show } from "../../core/rpc/message.ts";
 import {

@@ -1,6 +1,6 @@
 /** A clock that only advances when told to. */
 import { type Clock, MAX_DELAY_MS } from "../../util/clock.ts";
-import { EventQueue } from "../../util/event_queue.ts";
+import { EventQueue } from "../util/event_queue.ts";
 import { show } from "../../core/rpc/message.ts";
 
 /**

@@ -15,7 +15,7 @@ import {
   rejectionText,
   sentText,
 } from "../diagnosis/words/event_words.ts";
-import { plainText } from "../../util/plain_text.ts";
+import { plainText } from "../util/plain_text.ts";
 import { logText } from "../diagnosis/words/log_lines.ts";
 import type {
   RunHeader,

@@ -11,7 +11,7 @@ import { isClient } from "../../testing/causes/messages/message.ts";
 import { MAX_QUOTED_LINE_LENGTH } from "../../testing/causes/phrases.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
 import { gotText, sentText } from "../diagnosis/words/event_words.ts";
-import { plainText } from "../../util/plain_text.ts";
+import { plainText } from "../util/plain_text.ts";
 import { logText, repeatsMessage } from "../diagnosis/words/log_lines.ts";
 import { type Paint, PLAIN } from "../report/terminal/verdict_colour.ts";
 import { Folding } from "./folding.ts";

@@ -1,7 +1,7 @@
 /** Describes the directory of a stored run, and explains why it lacks files. */
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import { plainText } from "../../util/plain_text.ts";
+import { plainText } from "../util/plain_text.ts";
 import { MESSAGES_FILE } from "../report/store/messages_file.ts";
 import { readResults } from "../report/store/results.ts";
 

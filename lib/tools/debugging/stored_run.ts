@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve, sep } from "node:path";
 import { CHALLENGES, workloadOf } from "../../testing/maelstrom/challenges.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { didYouMean } from "../../util/suggest.ts";
-import { plainText } from "../../util/plain_text.ts";
+import { plainText } from "../util/plain_text.ts";
 import {
   MESSAGES_FILE,
   REPEAT_FILE,

@@ -11,10 +11,10 @@ import {
   formatType,
 } from "../../testing/causes/phrases.ts";
 import type { Mark } from "../../testing/causes/pointers.ts";
-import { formatThousands } from "../../util/format_thousands.ts";
+import { formatThousands } from "../util/format_thousands.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { lastItem, type NonEmpty } from "../../util/non_empty.ts";
-import { shorten } from "../../util/shorten.ts";
+import { shorten } from "../../testing/util/shorten.ts";
 import { classifyCall } from "./trail/calls.ts";
 import type { Note } from "./words/note.ts";
 

@@ -4,7 +4,7 @@
  * them.
  */
 import { basename, dirname, parse } from "node:path";
-import { quoted } from "../../util/shell.ts";
+import { quoted } from "../util/shell.ts";
 import { ancestorsOf, hasAny, pathsIn, textOf } from "./shared/folders.ts";
 import { hasTrusted } from "./shared/ownership.ts";
 

@@ -6,7 +6,7 @@
  */
 import type { Buffer } from "node:buffer";
 import { joinWithAnd } from "../../util/join_with_and.ts";
-import { adaptEnvAssignments } from "../../util/shell.ts";
+import { adaptEnvAssignments } from "../util/shell.ts";
 import { c } from "./c.ts";
 import { dotnet } from "./dotnet.ts";
 import { go } from "./go/go.ts";

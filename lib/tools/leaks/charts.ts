@@ -1,5 +1,5 @@
 /** Draws the charts of memory growth for the report of `gyre leaks`. */
-import type { Html } from "../../util/html.ts";
+import type { Html } from "../../testing/util/html.ts";
 import { idOf } from "./by_line/probes.ts";
 import type { Question } from "./by_line/questions.ts";
 import {

@@ -1,5 +1,5 @@
 /** Draws curves on axes that start at zero. */
-import { type Html, markup } from "../../util/html.ts";
+import { type Html, markup } from "../../testing/util/html.ts";
 import { drawPlot } from "../report/diagram/plot.ts";
 import { rounded } from "./amounts.ts";
 

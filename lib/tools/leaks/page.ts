@@ -1,5 +1,5 @@
 /** Renders the HTML report of `gyre leaks`. */
-import { type Content, Html, markup } from "../../util/html.ts";
+import { type Content, Html, markup } from "../../testing/util/html.ts";
 import { shadeOf } from "../diagnosis/analysis/ending.ts";
 import { crashMarks, errorMarks } from "../diagnosis/stacks/errors.ts";
 import type { RunProgram } from "../diagnosis/story/story.ts";

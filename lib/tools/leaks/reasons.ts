@@ -1,7 +1,7 @@
 /** Explains why a leak check has ended without a verdict. */
-import { indentedTable } from "../../util/columns.ts";
+import { indentedTable } from "../util/columns.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
-import { excerpt } from "../../util/shorten.ts";
+import { excerpt } from "../../testing/util/shorten.ts";
 import { causeNotes } from "../diagnosis/notes.ts";
 import { statementLines } from "../diagnosis/words/note.ts";
 import { amount, counted, rounded } from "./amounts.ts";

@@ -1,5 +1,5 @@
 /** Makes a user's module loadable in this runtime, and in its worker threads. */
-import { moduleUrl } from "../../util/installation.ts";
+import { moduleUrl } from "../util/installation.ts";
 
 /**
  * Returns a URL from which this runtime can load a module. Deno loads

@@ -15,7 +15,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { findTrusted } from "../languages/shared/ownership.ts";
-import { EXPORTS, moduleUrl } from "../../util/installation.ts";
+import { EXPORTS, moduleUrl } from "../util/installation.ts";
 import { COPIES } from "./own_frames.ts";
 import { stripTypes } from "./strip_types.ts";
 

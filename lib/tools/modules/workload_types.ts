@@ -9,7 +9,7 @@ import type { PublicMember } from "../../testing/sim/isolate_workload.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { isObject } from "../../util/is_object.ts";
 import { describeLostContents } from "../../util/lost_contents.ts";
-import { shorten } from "../../util/shorten.ts";
+import { shorten } from "../../testing/util/shorten.ts";
 import { didYouMean } from "../../util/suggest.ts";
 
 /** A type, with its description for errors. */

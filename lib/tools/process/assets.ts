@@ -8,7 +8,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { IS_PACKAGE, IS_SOURCE, LIB_URL } from "../../util/installation.ts";
+import { IS_PACKAGE, IS_SOURCE, LIB_URL } from "../util/installation.ts";
 import { unpack } from "./files.ts";
 
 /**

@@ -2,9 +2,9 @@
 import { tryParseExact } from "../../util/exact_json.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
-import { isJsonObject } from "../../util/json_types.ts";
+import { isJsonObject } from "../../testing/util/json_types.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
-import { excerpt } from "../../util/shorten.ts";
+import { excerpt } from "../../testing/util/shorten.ts";
 
 /** The maximum length of a quoted input. */
 const MAX_QUOTED = 200;

@@ -1,5 +1,5 @@
 /** Splits a program's output into lines of limited length. */
-import { excerpt } from "../../util/shorten.ts";
+import { excerpt } from "../../testing/util/shorten.ts";
 
 const LINE_FEED = 0x0a;
 

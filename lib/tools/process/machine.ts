@@ -2,7 +2,7 @@
  * The interface of all ways to run a user's program: real, traced, and
  * WebAssembly.
  */
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../testing/util/scheduler.ts";
 import type { Coverage, Variables } from "../languages/runtime.ts";
 
 /** The end of a process: by itself, or by a signal. */

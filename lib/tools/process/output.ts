@@ -1,5 +1,5 @@
 /** The stdout and stderr of a program, however it runs. */
-import { Latest } from "../../util/latest.ts";
+import { Latest } from "../util/latest.ts";
 import { LineSplitter } from "./lines.ts";
 import { LogFile } from "./log_file.ts";
 import type { ProcessOptions } from "./machine.ts";

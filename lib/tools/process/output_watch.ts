@@ -5,7 +5,7 @@
  * Output is counted in bytes and in pieces. A piece is a line, or a write
  * without a line break.
  */
-import { formatThousands } from "../../util/format_thousands.ts";
+import { formatThousands } from "../util/format_thousands.ts";
 import { EndlessLoop } from "./guest.ts";
 import { countLines } from "./lines.ts";
 import { LOOK_FOR_LOOP } from "./loop_watch.ts";

@@ -2,7 +2,7 @@
 import { existsSync, type Stats, statSync } from "node:fs";
 import { basename } from "node:path";
 import { errorMessage } from "../../util/describe_error.ts";
-import { quoted } from "../../util/shell.ts";
+import { quoted } from "../util/shell.ts";
 import { runtimeOfSource, wasmExample } from "../languages/runtimes.ts";
 import { readFileStart } from "../languages/shared/folders.ts";
 import { isWindows } from "../system/system.ts";

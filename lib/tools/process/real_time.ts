@@ -1,5 +1,5 @@
 /** Real time, as simulated clients, services and faults use it. */
-import { EventQueue } from "../../util/event_queue.ts";
+import { EventQueue } from "../../testing/util/event_queue.ts";
 import type { TestTime } from "./machine.ts";
 
 /**

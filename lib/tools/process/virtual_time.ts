@@ -1,7 +1,7 @@
 /** Time that jumps from event to event. */
 import process from "node:process";
 import { setImmediate } from "node:timers/promises";
-import { EventQueue } from "../../util/event_queue.ts";
+import { EventQueue } from "../../testing/util/event_queue.ts";
 import type { TestTime } from "./machine.ts";
 
 /**

@@ -2,7 +2,7 @@
  * Records the facts about the user's command that a report needs: how to start
  * Gyre again, which program was named, and which variables must stay secret.
  */
-import { registerSecrets } from "../../util/shorten.ts";
+import { registerSecrets } from "../../testing/util/shorten.ts";
 import type { CommandName } from "../diagnosis/words/note.ts";
 import type { NodeCommand } from "../languages/runtime.ts";
 

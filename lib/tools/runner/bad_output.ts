@@ -4,7 +4,7 @@
  */
 import type { Message } from "../../core/rpc/message.ts";
 import { isClient } from "../../testing/causes/messages/message.ts";
-import { TOO_DEEP_DESCRIPTION } from "../../util/json_depth.ts";
+import { TOO_DEEP_DESCRIPTION } from "../../testing/util/json_depth.ts";
 import { WholeFloat } from "../../util/whole_float.ts";
 import { MAX_LINE } from "../process/output.ts";
 

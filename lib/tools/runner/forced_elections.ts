@@ -13,7 +13,7 @@ import { checkRecovery } from "../../testing/elections/stall.ts";
 import { typeLabelOf } from "../../testing/causes/messages/message.ts";
 import type { KeyOperations } from "../../testing/maelstrom/built_in.ts";
 import type { Fault } from "../../testing/trace/fault.ts";
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../testing/util/scheduler.ts";
 import type { Load } from "./load.ts";
 import type { CausedFault, NemesisTarget } from "./nemesis.ts";
 import { dropsOf, type ScriptedNemesis } from "./scripted_nemesis.ts";

@@ -2,7 +2,7 @@
  * Measures how late Gyre's own timers are. Late timers lower the rate of
  * requests, and delay messages.
  */
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../testing/util/scheduler.ts";
 
 /** Timers fire up to this late even on an idle machine, in µs. */
 export const LATE_US = 2000;

@@ -17,7 +17,7 @@ import type { Workload } from "../../testing/maelstrom/workload.ts";
 import { Client, type ClientWorld } from "../../testing/sim/cluster/client.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import { Random } from "../../util/random.ts";
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../testing/util/scheduler.ts";
 import { inTurn } from "./in_turn.ts";
 import { LATE_US } from "./lag.ts";
 import type { TestNetwork } from "./network.ts";

@@ -4,7 +4,7 @@
  */
 import { all } from "../languages/runtimes.ts";
 import type { Stack } from "../languages/shared/observer.ts";
-import { Latest } from "../../util/latest.ts";
+import { Latest } from "../util/latest.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** The messages on their way to one receiver. */
 import { DeadlineHeap, type HeapEntry } from "../../util/deadline_heap.ts";
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../testing/util/scheduler.ts";
 
 /** The receiver of a {@linkcode Mailbox}. */
 export interface Receiver<T> {

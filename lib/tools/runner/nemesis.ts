@@ -3,7 +3,7 @@
  * partitions the network, and kills or pauses nodes, while clients send
  * requests.
  */
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../testing/util/scheduler.ts";
 import type { Random } from "../../util/random.ts";
 import { partitionDrops } from "../../testing/sim/cluster/partition_drops.ts";
 import type { Fault } from "../../testing/trace/fault.ts";

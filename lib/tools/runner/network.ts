@@ -15,7 +15,7 @@ import type { TracedBody } from "../../testing/trace/event.ts";
 import { parsesExactly, stringifyExact } from "../../util/exact_json.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { Random } from "../../util/random.ts";
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../testing/util/scheduler.ts";
 import {
   type Addresses,
   type BadLine,
@@ -33,7 +33,7 @@ import {
   toSharedLine,
 } from "./shared_lines.ts";
 import { Mailbox } from "./mailbox.ts";
-import { excerpt } from "../../util/shorten.ts";
+import { excerpt } from "../../testing/util/shorten.ts";
 
 /** A message that was sent during a test. */
 export interface SentMessage {

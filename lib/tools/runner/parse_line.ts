@@ -1,8 +1,11 @@
 /** Reads a line of a node's output as Maelstrom does. */
 import type { Message } from "../../core/rpc/message.ts";
 import { firstObject, tryParseExact } from "../../util/exact_json.ts";
-import { isJsonObject } from "../../util/json_types.ts";
-import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../util/json_depth.ts";
+import { isJsonObject } from "../../testing/util/json_types.ts";
+import {
+  isTooDeep,
+  TOO_DEEP_DESCRIPTION,
+} from "../../testing/util/json_depth.ts";
 
 /** The outcome of reading one line. */
 export type ParsedLine =

@@ -2,7 +2,7 @@
 import type { Finding } from "../../testing/checkers/history.ts";
 import type { Workload } from "../../testing/maelstrom/workload.ts";
 import { Recovery } from "../../testing/sim/cluster/recovery.ts";
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../testing/util/scheduler.ts";
 import type { Load } from "./load.ts";
 
 /** The environment of {@linkcode probeNodes}. All faults must have ended. */

@@ -12,7 +12,7 @@ import {
 import type { Workload } from "../../testing/maelstrom/workload.ts";
 import { FIRST_PROBE_KEY } from "../../testing/maelstrom/workloads/keys.ts";
 import { canonical } from "../../util/canonical.ts";
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../testing/util/scheduler.ts";
 import type { TestNetwork } from "./network.ts";
 
 /** The default wait for a reply is at least this long, in ms. */

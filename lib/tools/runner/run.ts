@@ -10,7 +10,7 @@ import {
   findWorkload,
 } from "../../testing/maelstrom/workloads.ts";
 import { Random } from "../../util/random.ts";
-import { registerSecrets } from "../../util/shorten.ts";
+import { registerSecrets } from "../../testing/util/shorten.ts";
 import type { Coverage } from "../languages/runtime.ts";
 import {
   type Machine,

@@ -7,7 +7,7 @@ import type { ClockFault } from "../process/machine.ts";
 import { Network } from "../../testing/sim/cluster/network.ts";
 import type { Fault } from "../../testing/trace/fault.ts";
 import type { Random } from "../../util/random.ts";
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../testing/util/scheduler.ts";
 import type { CausedFault, NemesisTarget } from "./nemesis.ts";
 import type { Latency } from "../../testing/maelstrom/latency.ts";
 import type { Script } from "./script.ts";

@@ -13,7 +13,7 @@ import type { TestTime } from "../process/machine.ts";
 import type { Body } from "../../core/rpc/message.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { Random } from "../../util/random.ts";
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../testing/util/scheduler.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 

@@ -3,7 +3,7 @@
  * runs of challenge 3c, no partition cuts the cluster in two, or only for a moment. A
  * node that never retries then passes.
  */
-import { EventQueue } from "../../util/event_queue.ts";
+import { EventQueue } from "../../testing/util/event_queue.ts";
 import { Random } from "../../util/random.ts";
 import {
   type CausedFault,

@@ -11,7 +11,7 @@ import { maelstromServices } from "../../testing/maelstrom/services.ts";
 import type { Workload } from "../../testing/maelstrom/workload.ts";
 import { isGyreOnlyWorkload } from "../../testing/maelstrom/workloads.ts";
 import { Random } from "../../util/random.ts";
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../testing/util/scheduler.ts";
 import type { FaultRecord } from "./disruptions.ts";
 import { describeFlood, findFlood, findKnownFlood } from "./flood.ts";
 import { MessageLog } from "./message_log.ts";

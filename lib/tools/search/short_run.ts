@@ -8,7 +8,7 @@ import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import type { LogLine } from "../diagnosis/words/log_lines.ts";
 import { isFlood, listCauses } from "../diagnosis/case.ts";
-import { excerpt } from "../../util/shorten.ts";
+import { excerpt } from "../../testing/util/shorten.ts";
 
 /** A run of `gyre sim`. */
 export interface ShortRun {

@@ -1,5 +1,5 @@
 /** A worker that runs tasks, and is stopped if one hangs. */
-import { moduleUrl } from "../../util/installation.ts";
+import { moduleUrl } from "../util/installation.ts";
 import { RunningMethod } from "../modules/running_method.ts";
 import { stoppedError, WorkloadError } from "../modules/workload_error.ts";
 import { startThread, type Thread } from "../process/worker_thread.ts";

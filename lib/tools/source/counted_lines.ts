@@ -1,6 +1,6 @@
 /** Adds line counts to quoted code, and puts them into words for the terminal and the report. */
 import { formatSeconds } from "../../testing/causes/phrases.ts";
-import { formatThousands } from "../../util/format_thousands.ts";
+import { formatThousands } from "../util/format_thousands.ts";
 import type { FileMargin, Margin } from "../diagnosis/analysis/source_lines.ts";
 import type { Outline } from "./outline.ts";
 import type { Quote, QuotedLine } from "./quote.ts";

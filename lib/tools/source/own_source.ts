@@ -6,7 +6,7 @@ import { readFileSync, realpathSync, statSync } from "node:fs";
 import { extname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { errorCode } from "../../util/describe_error.ts";
-import { shorten } from "../../util/shorten.ts";
+import { shorten } from "../../testing/util/shorten.ts";
 import type { RunProgram } from "../diagnosis/story/story.ts";
 import { shortName } from "../diagnosis/words/place_words.ts";
 import { runtimeOfSource } from "../languages/runtimes.ts";

@@ -1,5 +1,5 @@
 /** Quotes a single statement of the user's source, for use in a sentence. */
-import { shorten } from "../../util/shorten.ts";
+import { shorten } from "../../testing/util/shorten.ts";
 import { textOf } from "../languages/shared/folders.ts";
 import { splitSource } from "./split_source.ts";
 

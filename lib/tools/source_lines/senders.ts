@@ -12,7 +12,7 @@ import { traitsOf } from "../../testing/checkers/traits.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { memoized } from "../../util/memoized.ts";
-import { excerpt } from "../../util/shorten.ts";
+import { excerpt } from "../../testing/util/shorten.ts";
 import type {
   FrequentLine,
   Senders,

@@ -31,7 +31,7 @@ import { keepLastNode } from "../../../lib/commands/sim/arguments.ts";
 import { SIM } from "../../../lib/commands/sim/flags.ts";
 import { TEST_COMMAND } from "../../../lib/commands/test/main.ts";
 import { parseWithoutHelp } from "../../../lib/util/command_line.ts";
-import { quoted } from "../../../lib/util/shell.ts";
+import { quoted } from "../../../lib/tools/util/shell.ts";
 import { refusal, words } from "../helpers.ts";
 
 const parse = (line: string) =>

@@ -11,7 +11,7 @@ import { noCounts } from "../../../lib/tools/leaks/sample.ts";
 import type { Leak, Verdict } from "../../../lib/tools/leaks/verdict.ts";
 import { progressText } from "../../../lib/tools/leaks/words.ts";
 import { runOf } from "../../../lib/tools/report/terminal/command_result.ts";
-import { quoted } from "../../../lib/util/shell.ts";
+import { quoted } from "../../../lib/tools/util/shell.ts";
 import { stopClock } from "../../support/stopped_clock.ts";
 import { posixTest } from "../../support/languages/fakes.ts";
 import { fakeComputer, heldTimers, requestOf } from "../fake_computer.ts";

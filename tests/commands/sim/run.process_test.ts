@@ -15,7 +15,7 @@ import { playRun } from "../../../lib/tools/search/programs/play_run.ts";
 import { WorkerError } from "../../../lib/tools/search/watched_worker.ts";
 import { realTimeLine } from "../../../lib/tools/search/words.ts";
 import { UsageError } from "../../../lib/util/command_line.ts";
-import { quoted } from "../../../lib/util/shell.ts";
+import { quoted } from "../../../lib/tools/util/shell.ts";
 import { runMain } from "../../support/run_script.ts";
 import { stopClock } from "../../support/stopped_clock.ts";
 import { replaced } from "../../support/replaced.ts";

@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { plan } from "../../../lib/tools/search/nodes/plan.ts";
 import { diagram } from "../../../lib/testing/sim/mod.ts";
-import { quoted } from "../../../lib/util/shell.ts";
+import { quoted } from "../../../lib/tools/util/shell.ts";
 import { test } from "../../support/permissions.ts";
 import { directory, ECHO, lib, sim, simFile, write } from "./sim_task.ts";
 

@@ -1,6 +1,6 @@
 /** The commands that Gyre prints for the user to run. */
 import { assertEquals } from "@std/assert";
-import { quoted } from "../../../lib/util/shell.ts";
+import { quoted } from "../../../lib/tools/util/shell.ts";
 import { outcome } from "../../support/outcome.ts";
 import { test } from "../../support/permissions.ts";
 

@@ -42,7 +42,7 @@ import {
 } from "../../../lib/tools/report/terminal/command_result.ts";
 import { parseWithoutHelp } from "../../../lib/util/command_line.ts";
 import { parseExact, stringifyExact } from "../../../lib/util/exact_json.ts";
-import { quoted } from "../../../lib/util/shell.ts";
+import { quoted } from "../../../lib/tools/util/shell.ts";
 import { replaced } from "../../support/replaced.ts";
 import { resultWith, storedIn } from "../../support/results.ts";
 import { captureConsole, words } from "../helpers.ts";

@@ -23,7 +23,7 @@ import {
   runOf,
 } from "../../../lib/tools/report/terminal/command_result.ts";
 import { findSplittingSeed } from "../../../lib/tools/runner/splitting_seed.ts";
-import { quoted } from "../../../lib/util/shell.ts";
+import { quoted } from "../../../lib/tools/util/shell.ts";
 import { replaced } from "../../support/replaced.ts";
 import { testCommand } from "../../support/test_command.ts";
 import { folderWith, posixTest } from "../../support/languages/fakes.ts";

@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { findProgram } from "../../../lib/tools/process/find_program.ts";
 import { isWindows } from "../../../lib/tools/system/system.ts";
-import { quoted } from "../../../lib/util/shell.ts";
+import { quoted } from "../../../lib/tools/util/shell.ts";
 import { type Outcome, outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";
 

@@ -3,7 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
 import { sep } from "node:path";
 import { isWindows } from "../../../lib/tools/system/system.ts";
-import { quoted } from "../../../lib/util/shell.ts";
+import { quoted } from "../../../lib/tools/util/shell.ts";
 import { seed } from "../../support/form.ts";
 import { type Host, Learner, shells } from "./learner.ts";
 

@@ -23,7 +23,7 @@ export const EQUIVALENT: Readonly<Record<string, Record<string, string>>> = {
   "lib/tools/diagnosis/words/sending_fixes.ts": {
     "formatDuration: ms < 10 → ms <= 10": 'Both ways format 10 as "10 ms".',
   },
-  "lib/util/json_depth.ts": {
+  "lib/testing/util/json_depth.ts": {
     "isTooDeep: openerCount <= MAX_DEPTH → false":
       "This is a fast path. The full scan has the same result.",
   },

@@ -1,5 +1,5 @@
-import { EventQueue } from "../../../lib/util/event_queue.ts";
-import type { Scheduler } from "../../../lib/util/scheduler.ts";
+import { EventQueue } from "../../../lib/testing/util/event_queue.ts";
+import type { Scheduler } from "../../../lib/testing/util/scheduler.ts";
 
 /** Time that passes only from event to event. */
 export class ManualScheduler implements Scheduler {

@@ -19,7 +19,7 @@ import { Runs } from "../../../lib/tools/search/real_time/runs.ts";
 import { type FoundRun, Search } from "../../../lib/tools/search/search.ts";
 import { parseFlags } from "../../../lib/util/command_line.ts";
 import { stringifyExact } from "../../../lib/util/exact_json.ts";
-import { quoted } from "../../../lib/util/shell.ts";
+import { quoted } from "../../../lib/tools/util/shell.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
 import { fixFirstSeed } from "../form.ts";
 import { latestRun } from "../latest_run.ts";

@@ -1,5 +1,5 @@
 /** A clock that moves only when a test says so. */
-import type { Scheduler } from "../../../lib/util/scheduler.ts";
+import type { Scheduler } from "../../../lib/testing/util/scheduler.ts";
 
 export class ManualTime implements Scheduler {
   #nowUs = 0;

@@ -7,7 +7,7 @@ import { readScript } from "../../../lib/tools/debugging/node_script.ts";
 import { Replay } from "../../../lib/tools/debugging/replay.ts";
 import { ReplayView } from "../../../lib/tools/debugging/replay_view.ts";
 import { openRun } from "../../../lib/tools/debugging/stored_run.ts";
-import { plainText } from "../../../lib/util/plain_text.ts";
+import { plainText } from "../../../lib/tools/util/plain_text.ts";
 import { inFolder } from "../../support/commands/folder.ts";
 import { test } from "../../support/permissions.ts";
 import { message, RUN, storeOf } from "../../support/debugging/runs.ts";

@@ -27,7 +27,7 @@ import {
 } from "../../../lib/tools/languages/runtimes.ts";
 import { rust } from "../../../lib/tools/languages/rust/rust.ts";
 import { readSourceFile } from "../../../lib/tools/languages/source_file.ts";
-import { EMBEDDED } from "../../../lib/util/embedded.ts";
+import { EMBEDDED } from "../../../lib/tools/util/embedded.ts";
 import { folderWith, posixTest } from "../../support/languages/fakes.ts";
 
 /** Returns the paths of the members that are an empty text, list or object. */

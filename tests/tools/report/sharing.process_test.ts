@@ -4,7 +4,7 @@ import {
   coloured,
   guardConsole,
 } from "../../../lib/tools/report/terminal/safe_console.ts";
-import { sanitizeForTerminal } from "../../../lib/util/sanitize_for_terminal.ts";
+import { sanitizeForTerminal } from "../../../lib/tools/util/sanitize_for_terminal.ts";
 import { test } from "../../support/permissions.ts";
 import { testCommand } from "../../support/test_command.ts";
 

@@ -19,7 +19,7 @@ import {
   SPELLINGS,
 } from "../../support/report/secret_values.ts";
 import { recordingIn, sharedFiles } from "../../support/report/served.ts";
-import { quoted } from "../../../lib/util/shell.ts";
+import { quoted } from "../../../lib/tools/util/shell.ts";
 import { root } from "../../support/root.ts";
 
 const CONTROL = /(?![\t\n])\p{Cc}/u;

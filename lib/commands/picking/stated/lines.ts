@@ -1,5 +1,5 @@
 /** Turns scripts, recipes and READMEs into lines for a shell. */
-import { anyOf } from "../../../util/any_of.ts";
+import { anyOf } from "../../../tools/util/any_of.ts";
 import type { CommandFile } from "./files.ts";
 import { folderOf, limited, type Line, UNKNOWN } from "./line.ts";
 import { readRecipes } from "./recipes.ts";

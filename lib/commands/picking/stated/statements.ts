@@ -1,7 +1,7 @@
 /** Lists the programs that a repository's own `maelstrom test` commands start. */
 import { join, resolve } from "node:path";
 import type { Found } from "../../../tools/languages/found.ts";
-import { moduleUrl } from "../../../util/installation.ts";
+import { moduleUrl } from "../../../tools/util/installation.ts";
 import { onlyItem } from "../narrow_down.ts";
 import { readPathClues } from "../path_clues.ts";
 import { type BuildCommand, readBuild } from "./builds.ts";

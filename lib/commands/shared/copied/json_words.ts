@@ -1,5 +1,8 @@
 /** Describes the mistakes in JSON that a user has typed, or copied from a page. */
-import { describeCharacter, oddCharacters } from "../../../util/characters.ts";
+import {
+  describeCharacter,
+  oddCharacters,
+} from "../../../tools/util/characters.ts";
 import type { JsonError } from "./scan_json.ts";
 
 const EXPECTED: Readonly<Record<JsonError["expected"], string>> = {

@@ -7,7 +7,7 @@ import {
   oddCharacters,
   type OddKind,
   withPlainSpaces,
-} from "../../../util/characters.ts";
+} from "../../../tools/util/characters.ts";
 
 /**
  * The place in the grammar, named after the token that comes next. At "first-item",

@@ -9,7 +9,7 @@ import {
   describeCharacter,
   oddCharacters,
   type OddKind,
-} from "../../../util/characters.ts";
+} from "../../../tools/util/characters.ts";
 import { describeJsonError } from "../../shared/copied/json_words.ts";
 import {
   type JsonError,

@@ -3,7 +3,7 @@ import { existsSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { SAMPLE_TIMEOUT_MS } from "../../../testing/maelstrom/built_in.ts";
 import { isFile, pathsIn } from "../../../tools/languages/shared/folders.ts";
-import { escapeInvisible } from "../../../util/characters.ts";
+import { escapeInvisible } from "../../../tools/util/characters.ts";
 import { UsageError } from "../../../util/command_line.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";

@@ -1,9 +1,12 @@
 /** The lines of a file with samples, which the user has copied from an exercise's page. */
 import { readMessage } from "../../../tools/runner/samples/messages.ts";
-import { withPlainSpaces } from "../../../util/characters.ts";
+import { withPlainSpaces } from "../../../tools/util/characters.ts";
 import { UsageError } from "../../../util/command_line.ts";
-import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../../util/json_depth.ts";
-import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
+import {
+  isTooDeep,
+  TOO_DEEP_DESCRIPTION,
+} from "../../../testing/util/json_depth.ts";
+import { sanitizeForTerminal } from "../../../tools/util/sanitize_for_terminal.ts";
 import { scanWholeJson } from "../../shared/copied/scan_json.ts";
 
 /** A line, and its place for error messages. */

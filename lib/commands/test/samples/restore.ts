@@ -3,7 +3,7 @@ import {
   describeCharacter,
   oddCharacters,
   type OddKind,
-} from "../../../util/characters.ts";
+} from "../../../tools/util/characters.ts";
 import { scanJson } from "../../shared/copied/scan_json.ts";
 import type { BrokenLines } from "./broken_lines.ts";
 import { doubtAboutJson } from "./doubts.ts";

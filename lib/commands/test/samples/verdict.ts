@@ -18,7 +18,7 @@ import {
   type SampleResult,
 } from "../../../tools/runner/samples/check.ts";
 import { crashText } from "../../../tools/runner/samples/words.ts";
-import { indentedTable } from "../../../util/columns.ts";
+import { indentedTable } from "../../../tools/util/columns.ts";
 import { plural } from "../../../util/plural.ts";
 import { describeRepeat } from "../../suggestions/same_command.ts";
 import { describeDoubt, doubtAboutInput, relevantDoubt } from "./doubts.ts";

@@ -7,7 +7,7 @@ import { formatValue } from "../../../testing/causes/phrases.ts";
 import { commonCode } from "../../../tools/diagnosis/analysis/error_replies.ts";
 import type { Reservation } from "../../../tools/diagnosis/analysis/reservations.ts";
 import { mainQualifier } from "../../../tools/diagnosis/words/ending_words.ts";
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../../tools/util/plain_text.ts";
 import {
   hasCrashed,
   isFailed,
@@ -26,7 +26,7 @@ import {
   failureText,
   runQualifier,
 } from "../../../tools/runner/samples/words.ts";
-import { escapeInvisible } from "../../../util/characters.ts";
+import { escapeInvisible } from "../../../tools/util/characters.ts";
 import { plural } from "../../../util/plural.ts";
 import { describeDoubt, type Doubt } from "./doubts.ts";
 import { listFiles } from "./files.ts";

@@ -4,7 +4,7 @@
  */
 import { stringifyExact } from "../../../util/exact_json.ts";
 import { groupBy } from "../../../util/group_by.ts";
-import { isJsonObject } from "../../../util/json_types.ts";
+import { isJsonObject } from "../../util/json_types.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import {
   bySendOrder,

@@ -2,7 +2,7 @@
  * The rules for tests of real programs. Programs handle pipes and ids
  * themselves, so they can make mistakes that a simulated node can't.
  */
-import { excerpt } from "../../../util/shorten.ts";
+import { excerpt } from "../../util/shorten.ts";
 import type {
   AnyCause,
   ModuleCause,

@@ -1,5 +1,5 @@
 /** The operations of Maelstrom's workload `kafka`, in which each key names a log. */
-import { isJsonObject } from "../../../util/json_types.ts";
+import { isJsonObject } from "../../util/json_types.ts";
 import type { HistoryEntry } from "../history.ts";
 
 /** A position in a log. Offsets beyond the safe integer range are bigints. */

@@ -15,7 +15,7 @@ import {
   findJsonDifference,
   isEqualInAnyOrder,
   type JsonDifference,
-} from "../../../util/json_difference.ts";
+} from "../json_difference.ts";
 import { mistakeLoggerOf } from "../../../util/mistakes.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Finding, Hint } from "../history.ts";

@@ -3,12 +3,9 @@ import type { LoggedCommand } from "../../../protocols/raft/inspection.ts";
 import type { Result } from "../../../protocols/raft/sessions.ts";
 import { describeError } from "../../../util/describe_error.ts";
 import { stringifyJson } from "../../../util/json.ts";
-import {
-  findJsonDifference,
-  type JsonDifference,
-} from "../../../util/json_difference.ts";
+import { findJsonDifference, type JsonDifference } from "../json_difference.ts";
 import { plural } from "../../../util/plural.ts";
-import { shorten } from "../../../util/shorten.ts";
+import { shorten } from "../../util/shorten.ts";
 import type { Call } from "../snapshots/machine_record.ts";
 
 /** The maximum length of a command, a path or a value in a description, in characters. */

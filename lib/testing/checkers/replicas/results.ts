@@ -1,10 +1,7 @@
 /** Compares the results of calls of a state machine. */
 import type { Result } from "../../../protocols/raft/sessions.ts";
 import { stringifyJson } from "../../../util/json.ts";
-import {
-  findJsonDifference,
-  mayBeReordered,
-} from "../../../util/json_difference.ts";
+import { findJsonDifference, mayBeReordered } from "../json_difference.ts";
 
 /** Whether two results are equal, apart from the order of fields and an error's text. */
 export function isSameResult(one: Result, other: Result): boolean {

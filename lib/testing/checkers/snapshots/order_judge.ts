@@ -4,7 +4,7 @@
  */
 import { isObject } from "../../../util/is_object.ts";
 import { parseJson, stringifyJson } from "../../../util/json.ts";
-import { mayBeReordered } from "../../../util/json_difference.ts";
+import { mayBeReordered } from "../json_difference.ts";
 import type { Finding, HistoryEntry } from "../history.ts";
 
 /** A check may be slow, so a run gets only this many further ones. */

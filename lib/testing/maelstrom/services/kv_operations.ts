@@ -8,7 +8,7 @@ import type { Body } from "../../../core/rpc/message.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { copyData } from "../../../util/copy_data.ts";
 import { ErrorCode } from "../../../util/errors.ts";
-import { isJsonObject } from "../../../util/json_types.ts";
+import { isJsonObject } from "../../util/json_types.ts";
 
 /** The types of requests that key-value stores answer. */
 export const KV_TYPES: ReadonlySet<string> = new Set(["read", "write", "cas"]);

@@ -2,7 +2,7 @@
 import type { Message } from "../../../core/rpc/message.ts";
 import { ErrorCode } from "../../../util/errors.ts";
 import { Random } from "../../../util/random.ts";
-import type { Scheduler } from "../../../util/scheduler.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
 import {
   MAX_LIFETIME_MS,
   MIN_LIFETIME_MS,

@@ -16,7 +16,7 @@ import {
   findFormatProblem,
   type ReplyProblem,
 } from "./reply_problems.ts";
-import type { Scheduler } from "../../../util/scheduler.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
 
 /** The environment of a {@linkcode Client}. */
 export interface ClientWorld extends Scheduler {

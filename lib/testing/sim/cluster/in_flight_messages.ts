@@ -1,7 +1,7 @@
 /** Tracks messages that have been sent but have not arrived yet. */
 import { type Envelope, messageOf } from "./envelope.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
-import type { Scheduler } from "../../../util/scheduler.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
 import type { Message } from "../../../core/rpc/message.ts";
 
 /** A message in flight, as shown in a {@linkcode Snapshot}. */

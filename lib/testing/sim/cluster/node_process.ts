@@ -7,7 +7,7 @@ import type {
   Transport,
 } from "../../../core/node/node.ts";
 import type { Clock } from "../../../util/clock.ts";
-import type { Scheduler } from "../../../util/scheduler.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
 import type { Invariant } from "../../checkers/oracle_world.ts";
 import type { Envelope } from "./envelope.ts";
 import type { NodeSnapshot } from "./node_snapshot.ts";

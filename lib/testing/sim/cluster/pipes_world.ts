@@ -1,5 +1,5 @@
 /** The interface between simulated pipes and the rest of a simulation. */
-import type { Scheduler } from "../../../util/scheduler.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
 import type { Envelope } from "./envelope.ts";
 
 /** The environment of a process's stdin and stdout. */

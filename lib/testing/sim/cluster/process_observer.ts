@@ -8,7 +8,7 @@ import { NODE_DEFAULTS } from "../../../core/node/options.ts";
 import type { Message } from "../../../core/rpc/message.ts";
 import { ErrorCode, RpcError } from "../../../util/errors.ts";
 import { isThenable } from "../../../util/guard.ts";
-import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../../util/json_depth.ts";
+import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../util/json_depth.ts";
 import type { Random } from "../../../util/random.ts";
 import { RpcOracle } from "../../checkers/rpc_oracle.ts";
 import type { Invariant } from "../../checkers/oracle_world.ts";

@@ -1,5 +1,5 @@
 /** The timers of a simulated process. */
-import { EventQueue } from "../../../util/event_queue.ts";
+import { EventQueue } from "../../util/event_queue.ts";
 
 /**
  * The timers that a process has set since it last started. Times are in µs on

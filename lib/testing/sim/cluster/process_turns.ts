@@ -3,7 +3,7 @@ import { decode } from "../../../core/rpc/message.ts";
 import { idOf } from "../../../core/node/hooks.ts";
 import type { AnyNode } from "../../../core/node/node.ts";
 import type { Random } from "../../../util/random.ts";
-import type { Scheduler } from "../../../util/scheduler.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
 import type { Invariant } from "../../checkers/oracle_world.ts";
 import type { Envelope } from "./envelope.ts";
 import type {

@@ -1,5 +1,5 @@
 /** The virtual time of a simulation. */
-import { EventQueue } from "../../../util/event_queue.ts";
+import { EventQueue } from "../../util/event_queue.ts";
 
 /** A virtual clock with a queue of scheduled events. Times are in whole µs. */
 export class VirtualScheduler {

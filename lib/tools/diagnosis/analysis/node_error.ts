@@ -2,7 +2,7 @@
 import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
 import { traitsOf } from "../../../testing/checkers/traits.ts";
 import type { TraceEvent } from "../../../testing/trace/event.ts";
-import { shortenMiddle } from "../../../util/shorten.ts";
+import { shortenMiddle } from "../../../testing/util/shorten.ts";
 import type {
   LoggedError,
   ThreadError,

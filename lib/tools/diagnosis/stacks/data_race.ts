@@ -4,7 +4,7 @@
  * in which Gyre looks for source lines.
  */
 import type { Blame } from "../../../testing/causes/pointers.ts";
-import { alignColumns } from "../../../util/columns.ts";
+import { alignColumns } from "../../util/columns.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";

@@ -5,7 +5,7 @@
  * wait, and the code that never ran.
  */
 import { formatValue } from "../../../testing/causes/phrases.ts";
-import { formatThousands } from "../../../util/format_thousands.ts";
+import { formatThousands } from "../../util/format_thousands.ts";
 import type { Stack } from "../../languages/shared/observer.ts";
 import type {
   Block,

@@ -4,7 +4,7 @@
  * that place into a note, marked source lines, and waits in the timeline.
  */
 import type { TracedMessage } from "../../../testing/causes/messages/message.ts";
-import { indentedTable } from "../../../util/columns.ts";
+import { indentedTable } from "../../util/columns.ts";
 import type { Stack } from "../../languages/shared/observer.ts";
 import type { Place } from "../../languages/shared/place.ts";
 import type { TestResult } from "../../runner/result.ts";

@@ -19,7 +19,7 @@ import {
 } from "../../../testing/causes/phrases.ts";
 import type { Label, Mark } from "../../../testing/causes/pointers.ts";
 import { canonical } from "../../../util/canonical.ts";
-import { excerpt } from "../../../util/shorten.ts";
+import { excerpt } from "../../../testing/util/shorten.ts";
 import { lookUpSenderStack, type Senders } from "../analysis/source_lines.ts";
 import type { Examination } from "../examine.ts";
 import { listSuspectInputs } from "../last_messages.ts";
@@ -27,7 +27,7 @@ import { messageAt } from "../message_at.ts";
 import { repeatMarks } from "../stacks/places.ts";
 import { findWritten } from "../trail/copies.ts";
 import { describeFate } from "../words/event_words.ts";
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../util/plain_text.ts";
 import {
   briefFields,
   briefValue,

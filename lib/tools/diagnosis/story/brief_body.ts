@@ -13,7 +13,7 @@ import type { Subject } from "../../../testing/causes/messages/subject.ts";
 import { formatValue } from "../../../testing/causes/phrases.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { plural } from "../../../util/plural.ts";
-import { excerpt, shortenMiddle } from "../../../util/shorten.ts";
+import { excerpt, shortenMiddle } from "../../../testing/util/shorten.ts";
 
 /** A list or a map with more entries is shortened. */
 const MAX_ENTRIES = 4;

@@ -8,7 +8,7 @@ import {
 import { traitsOf } from "../../../testing/checkers/traits.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
-import { shorten } from "../../../util/shorten.ts";
+import { shorten } from "../../../testing/util/shorten.ts";
 import { isMistake } from "../../runner/logged_mistakes.ts";
 import type { Senders } from "../analysis/source_lines.ts";
 import { countUnshown } from "../contradiction.ts";

@@ -25,7 +25,7 @@ import {
   isSlow,
   rejectionText,
 } from "../words/event_words.ts";
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../util/plain_text.ts";
 import {
   findDeposingPartitions,
   leaderPeriods,

@@ -21,7 +21,7 @@ import {
   MAX_QUOTED_LINE_LENGTH,
 } from "../../../testing/causes/phrases.ts";
 import { isSetUpClient } from "../../../testing/maelstrom/clients.ts";
-import { excerpt } from "../../../util/shorten.ts";
+import { excerpt } from "../../../testing/util/shorten.ts";
 import type { CausedFault } from "../../runner/nemesis.ts";
 import type { Rejection } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";

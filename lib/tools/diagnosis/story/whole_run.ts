@@ -10,7 +10,7 @@ import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { isNonEmpty, lastItem } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Examination, Logs } from "../examine.ts";
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../util/plain_text.ts";
 import {
   eventSteps,
   type FoldingKeys,

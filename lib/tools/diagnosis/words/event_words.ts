@@ -20,7 +20,7 @@ import {
 } from "../../../testing/trace/fault.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
-import { excerpt } from "../../../util/shorten.ts";
+import { excerpt } from "../../../testing/util/shorten.ts";
 
 /** A message that travels this long is slow. */
 const LONG_DELAY_MS = 200;

@@ -2,7 +2,7 @@
  * Cleans up and classifies the lines of a node's log. It recognizes the lines
  * that report an error, and those that only repeat a message.
  */
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../util/plain_text.ts";
 
 /** Matches the time at the start of a log line, such as "2024/05/01 12:00:00 " or "[12:00:00.123] ". */
 const STAMP = /^\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d[\d.,:Z+]*\]? */;

@@ -13,7 +13,7 @@ import { findWorkload } from "../../../testing/maelstrom/workloads.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { plural } from "../../../util/plural.ts";
-import { excerpt } from "../../../util/shorten.ts";
+import { excerpt } from "../../../testing/util/shorten.ts";
 import { OUTPUT_CHECK } from "../../runner/conclusion.ts";
 import type { Rejection } from "../../runner/network.ts";
 import type { TestOptions } from "../../runner/options.ts";

@@ -5,7 +5,7 @@
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { formatValue } from "../../../testing/causes/phrases.ts";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
-import { formatThousands } from "../../../util/format_thousands.ts";
+import { formatThousands } from "../../util/format_thousands.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { plural } from "../../../util/plural.ts";
 import {

@@ -1,7 +1,7 @@
 /**
  * Formats the stacks of a node's running and blocked threads for the terminal.
  */
-import { alignColumns, indentedTable } from "../../../util/columns.ts";
+import { alignColumns, indentedTable } from "../../util/columns.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Wait } from "../../languages/runtime.ts";

@@ -1,6 +1,6 @@
 /** Puts the observations of a trail into words. A trail is the chain of messages that led to a wrong result. */
 import { formatType, formatValue } from "../../../testing/causes/phrases.ts";
-import { formatThousands } from "../../../util/format_thousands.ts";
+import { formatThousands } from "../../util/format_thousands.ts";
 import type { Deliveries } from "../trail/deliveries.ts";
 import type { HeldLock, LockCycle } from "../trail/lock_cycle.ts";
 import type { Losses } from "../trail/losses.ts";

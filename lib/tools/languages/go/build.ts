@@ -9,7 +9,7 @@
  */
 import { readFileSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
-import { EMBEDDED } from "../../../util/embedded.ts";
+import { EMBEDDED } from "../../util/embedded.ts";
 import type { BuildOrder, Compiler, Source, Target } from "../runtime.ts";
 import { restoreBuild, saveBuild } from "../shared/cache.ts";
 import { isFile } from "../shared/folders.ts";

@@ -2,7 +2,7 @@
  * Describes a known leak in Maelstrom's Go library: the callback of an RPC
  * stays forever if its reply is lost.
  */
-import { EMBEDDED } from "../../../util/embedded.ts";
+import { EMBEDDED } from "../../util/embedded.ts";
 import type { LeakyLibrary } from "../runtime.ts";
 
 /** The patterns that recognize the leak, and the texts that explain its fix. */

@@ -5,7 +5,7 @@
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { EMBEDDED } from "../../../util/embedded.ts";
+import { EMBEDDED } from "../../util/embedded.ts";
 import type { Source } from "../runtime.ts";
 import { workFolder } from "../shared/cache.ts";
 import { runTool } from "../shared/toolchain.ts";

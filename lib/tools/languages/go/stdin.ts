@@ -4,7 +4,7 @@
  * 0 would get the error EAGAIN. A read in the user's own assembly code goes
  * unnoticed. Such a program needs a wrapper script, which keeps stdin blocking.
  */
-import { anyOf } from "../../../util/any_of.ts";
+import { anyOf } from "../../util/any_of.ts";
 import type { Elf, Section, Span } from "../shared/elf.ts";
 import { scan, startsOf, targetOf } from "../shared/machine_code.ts";
 import { functionsOf, readBuildInfo } from "./tables.ts";

@@ -1,7 +1,7 @@
 /** Adapts Go's standard library for WebAssembly, so that a program behaves as its native build does. */
 import { existsSync, readFileSync, symlinkSync } from "node:fs";
 import { join, sep } from "node:path";
-import { EMBEDDED } from "../../../util/embedded.ts";
+import { EMBEDDED } from "../../util/embedded.ts";
 import { workFolder } from "../shared/cache.ts";
 import { textOf } from "../shared/folders.ts";
 import { BuildFailure } from "../shared/toolchain.ts";

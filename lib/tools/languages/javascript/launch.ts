@@ -8,7 +8,7 @@
  */
 import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
-import { IS_SOURCE, LIB_URL } from "../../../util/installation.ts";
+import { IS_SOURCE, LIB_URL } from "../../util/installation.ts";
 import type { Launch, ScriptFile } from "../runtime.ts";
 import { isFile } from "../shared/folders.ts";
 import { ProgramError, shownPath } from "../shared/program_errors.ts";

@@ -5,7 +5,7 @@
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { anyOf } from "../../../util/any_of.ts";
+import { anyOf } from "../../util/any_of.ts";
 import type { Launch } from "../runtime.ts";
 import { textOf } from "../shared/folders.ts";
 import { GYRE_PACKAGE, hasGyreManifest, pathOf } from "../shared/own_files.ts";

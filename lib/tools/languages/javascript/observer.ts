@@ -10,7 +10,7 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { EMBEDDED } from "../../../util/embedded.ts";
+import { EMBEDDED } from "../../util/embedded.ts";
 import { MAX_RECORDED, REPORTS_VARIABLE } from "../shared/observer.ts";
 import type { Observer } from "../runtime.ts";
 import { installLoader, type Preload, wrapCommand } from "./preload.ts";

@@ -5,7 +5,7 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { EMBEDDED } from "../../../util/embedded.ts";
+import { EMBEDDED } from "../../util/embedded.ts";
 import type { Probe } from "../runtime.ts";
 import { PROBE_FILE } from "../shared/probe.ts";
 import { installLoader, type Preload, wrapCommand } from "./preload.ts";

@@ -1,5 +1,5 @@
 /** Finds the statements in the code that V8 has run, without parsing it. */
-import { anyOf } from "../../../util/any_of.ts";
+import { anyOf } from "../../util/any_of.ts";
 import type { Origin } from "./source_map.ts";
 
 const COMMENT = /\/\/.*|\/\*[^]*?\*\/|^#!.*/;

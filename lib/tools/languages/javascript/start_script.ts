@@ -4,7 +4,7 @@
  * is the program in the command that runs the script, such as `node` or `tsx`.
  */
 import { posix, resolve } from "node:path";
-import { splitWords } from "../../../util/shell_words.ts";
+import { splitWords } from "../../util/shell_words.ts";
 import { isFile } from "../shared/folders.ts";
 import { moduleAt } from "./needs.ts";
 

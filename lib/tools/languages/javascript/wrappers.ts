@@ -3,7 +3,7 @@
  * Gyre loads its own code into a node, to measure memory or to record stacks.
  * Without these wrappers, the runtime's permissions would block that code.
  */
-import { quotedForSh } from "../../../util/shell.ts";
+import { quotedForSh } from "../../util/shell.ts";
 
 /** The paths and the variable that a preloaded script needs. */
 export interface Access {

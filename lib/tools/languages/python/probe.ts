@@ -5,7 +5,7 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
-import { EMBEDDED } from "../../../util/embedded.ts";
+import { EMBEDDED } from "../../util/embedded.ts";
 import type { Probe, Variables } from "../runtime.ts";
 
 /** The name of the folder with Gyre's modules. */

@@ -3,7 +3,7 @@
  * stacks of threads.
  */
 import process from "node:process";
-import { anyOf } from "../../../util/any_of.ts";
+import { anyOf } from "../../util/any_of.ts";
 import type {
   BlindSpot,
   Coverage,

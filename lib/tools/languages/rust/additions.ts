@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { EMBEDDED } from "../../../util/embedded.ts";
+import { EMBEDDED } from "../../util/embedded.ts";
 import type { Source } from "../runtime.ts";
 import { workFolder } from "../shared/cache.ts";
 import { pathsIn } from "../shared/folders.ts";

@@ -2,7 +2,7 @@
  * Describes a known leak in the crate `maelstrom-node`: a call stays in the
  * crate's table forever if its reply is lost.
  */
-import { EMBEDDED } from "../../../util/embedded.ts";
+import { EMBEDDED } from "../../util/embedded.ts";
 import type { LeakyLibrary } from "../runtime.ts";
 
 /** The patterns that recognize the leak, and the texts that explain its fix. */

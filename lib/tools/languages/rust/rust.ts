@@ -2,7 +2,7 @@
  * Gyre's support for Rust: building, reading panics, and finding locks in the
  * machine code.
  */
-import { anyOf } from "../../../util/any_of.ts";
+import { anyOf } from "../../util/any_of.ts";
 import type { BlindSpot, Crash, Runtime } from "../runtime.ts";
 import { atLocks } from "../shared/blind_spots.ts";
 import { textOf } from "../shared/folders.ts";

@@ -5,7 +5,7 @@
 import { execFile } from "node:child_process";
 import process from "node:process";
 import { promisify } from "node:util";
-import { anyOf } from "../../../util/any_of.ts";
+import { anyOf } from "../../util/any_of.ts";
 import type { Frame } from "../runtime.ts";
 
 /** Matches the paths of the system's headers and libraries, and of the headers of C++. */

@@ -4,9 +4,9 @@
  */
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { anyOf } from "../../../util/any_of.ts";
+import { anyOf } from "../../util/any_of.ts";
 import { memoized } from "../../../util/memoized.ts";
-import { LIB_URL } from "../../../util/installation.ts";
+import { LIB_URL } from "../../util/installation.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { ancestorsOf, textOf } from "./folders.ts";
 

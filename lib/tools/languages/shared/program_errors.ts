@@ -4,7 +4,7 @@
  */
 import { relative } from "node:path";
 import { UsageError } from "../../../util/command_line.ts";
-import { quoted } from "../../../util/shell.ts";
+import { quoted } from "../../util/shell.ts";
 import type { Source } from "../runtime.ts";
 
 /** The reason why no program has run, as `--json` names it. */

@@ -3,8 +3,8 @@
  */
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { LIB_URL } from "../../../util/installation.ts";
-import { quoted } from "../../../util/shell.ts";
+import { LIB_URL } from "../../util/installation.ts";
+import { quoted } from "../../util/shell.ts";
 import type { Variables } from "../../languages/runtime.ts";
 import { wasmExample } from "../../languages/runtimes.ts";
 import type { Guests } from "../guest.ts";

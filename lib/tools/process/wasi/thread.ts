@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import { moduleUrl } from "../../../util/installation.ts";
+import { moduleUrl } from "../../util/installation.ts";
 import { EndlessLoop, MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
 import { MachineError } from "../machine.ts";
 import { Channel, type Launch, Turn, Value } from "./channel.ts";

@@ -5,7 +5,7 @@
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { clientOf } from "../../../testing/causes/messages/message.ts";
 import { describeRegisterOperation } from "../../../testing/causes/phrases.ts";
-import { type Html, markup } from "../../../util/html.ts";
+import { type Html, markup } from "../../../testing/util/html.ts";
 import { shortened } from "../../diagnosis/analysis/node_error.ts";
 import { percent } from "./plot.ts";
 

@@ -3,7 +3,7 @@
  * size. Shapes therefore give their horizontal positions in %, and their
  * vertical positions in px.
  */
-import { Html, markup } from "../../../util/html.ts";
+import { Html, markup } from "../../../testing/util/html.ts";
 
 /** The distance from a grid line to the end of its label, in px. */
 const LABEL_GAP = 6;

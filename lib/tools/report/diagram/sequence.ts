@@ -4,7 +4,7 @@
  * Unlike an SVG, HTML keeps its text legible at any width.
  */
 import { isClient } from "../../../testing/causes/messages/message.ts";
-import { type Content, type Html, markup } from "../../../util/html.ts";
+import { type Content, type Html, markup } from "../../../testing/util/html.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import type { Arrow, Period } from "../../diagnosis/story/story.ts";
 import { arrivalRemarks, isDelayed, shownMs } from "../evidence/arrivals.ts";

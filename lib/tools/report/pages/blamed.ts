@@ -4,7 +4,7 @@ import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import type { Arrow } from "../../diagnosis/story/story.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../util/plain_text.ts";
 
 /** The blamed messages of a run, with labels such as "lacks the value 1". */
 export type BlameLabels = ReadonlyMap<SentMessage, string>;

@@ -6,7 +6,7 @@ import {
   type OperationStatus,
   requestTypeOf,
 } from "../../../testing/checkers/history.ts";
-import { escape, Html, markup } from "../../../util/html.ts";
+import { escape, Html, markup } from "../../../testing/util/html.ts";
 import { shortened } from "../../diagnosis/analysis/node_error.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { drawPlot, percent, type Plot } from "../diagram/plot.ts";

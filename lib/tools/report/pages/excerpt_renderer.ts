@@ -3,11 +3,11 @@
  * function around a marked line, with a remark below the mark, such as "Sent
  * here".
  */
-import { type Content, Html, markup } from "../../../util/html.ts";
+import { type Content, Html, markup } from "../../../testing/util/html.ts";
 import { memoized } from "../../../util/memoized.ts";
 import type { Block, Margin } from "../../diagnosis/analysis/source_lines.ts";
 import type { SourceMark } from "../../diagnosis/story/story.ts";
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../util/plain_text.ts";
 import { countText, countWidth, legendOf } from "../../source/counted_lines.ts";
 import { placeNamer } from "../../source/place_namer.ts";
 import { markAt, type Quote } from "../../source/quote.ts";

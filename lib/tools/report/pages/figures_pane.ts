@@ -2,8 +2,8 @@
  * Renders the pane of a report that shows a valid test's figures beside the
  * limits of its challenge.
  */
-import { formatThousands } from "../../../util/format_thousands.ts";
-import { type Content, type Html, markup } from "../../../util/html.ts";
+import { formatThousands } from "../../util/format_thousands.ts";
+import { type Content, type Html, markup } from "../../../testing/util/html.ts";
 import {
   type CheckedLimit,
   limitedFigures,

@@ -6,10 +6,15 @@
  */
 import { basename, resolve } from "node:path";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
-import { EMBEDDED } from "../../../util/embedded.ts";
-import { type Content, Html, mapTexts, markup } from "../../../util/html.ts";
+import { EMBEDDED } from "../../util/embedded.ts";
+import {
+  type Content,
+  Html,
+  mapTexts,
+  markup,
+} from "../../../testing/util/html.ts";
 import type { ChosenChallenge } from "../../diagnosis/analysis/summary.ts";
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../util/plain_text.ts";
 import type { Note } from "../../diagnosis/words/note.ts";
 import type { Invocation } from "../invocation.ts";
 import { hideVariables } from "../secrets/command_variables.ts";

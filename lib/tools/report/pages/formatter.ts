@@ -25,7 +25,7 @@ import rust from "npm:highlight.js@11.13.1/lib/languages/rust";
 // @ts-types="./highlight.d.ts"
 import typescript from "npm:highlight.js@11.13.1/lib/languages/typescript";
 import { Marked } from "npm:marked@18.4.6";
-import { escape } from "../../../util/html.ts";
+import { escape } from "../../../testing/util/html.ts";
 
 const LANGUAGES = {
   cpp,

@@ -3,7 +3,7 @@
  * stored file has none, because it also opens without a server.
  */
 import { Buffer } from "node:buffer";
-import { escape } from "../../../util/html.ts";
+import { escape } from "../../../testing/util/html.ts";
 
 const HEADER = { start: '<header class="top">', end: "</header>" };
 /** Hides the link in a copy that the reader has saved from the browser. */

@@ -1,6 +1,6 @@
 /** Loads the libraries that colour code and format Markdown, when a report needs them. */
-import { moduleUrl } from "../../../util/installation.ts";
-import { escape } from "../../../util/html.ts";
+import { moduleUrl } from "../../util/installation.ts";
+import { escape } from "../../../testing/util/html.ts";
 
 /** The exports of `formatter.ts`. Importing its types would make a type check download its packages. */
 interface Formatter {

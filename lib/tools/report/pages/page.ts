@@ -1,7 +1,7 @@
 /** The HTML skeleton and styles that all pages share. */
-import { EMBEDDED } from "../../../util/embedded.ts";
-import { escape } from "../../../util/html.ts";
-import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
+import { EMBEDDED } from "../../util/embedded.ts";
+import { escape } from "../../../testing/util/html.ts";
+import { sanitizeForTerminal } from "../../util/sanitize_for_terminal.ts";
 
 /** The playground's logo. */
 export const LOGO =

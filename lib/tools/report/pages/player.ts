@@ -4,8 +4,8 @@
  */
 import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
 import { errorMessage } from "../../../util/describe_error.ts";
-import { formatThousands } from "../../../util/format_thousands.ts";
-import type { Hider } from "../../../util/secrets.ts";
+import { formatThousands } from "../../util/format_thousands.ts";
+import type { Hider } from "../../../testing/util/secrets.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import { listParticipants } from "../../diagnosis/selection.ts";
 import type { LogLine } from "../../diagnosis/words/log_lines.ts";

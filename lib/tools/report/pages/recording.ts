@@ -1,8 +1,8 @@
 /** Chooses the messages and log lines that a report's player shows. */
 import { gzipSync } from "node:zlib";
 import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/causes/phrases.ts";
-import type { Hider } from "../../../util/secrets.ts";
-import { excerpt } from "../../../util/shorten.ts";
+import type { Hider } from "../../../testing/util/secrets.ts";
+import { excerpt } from "../../../testing/util/shorten.ts";
 import { type LogLine, logText } from "../../diagnosis/words/log_lines.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";

@@ -4,7 +4,7 @@
  * messages, charts and logs.
  */
 import { lookUpOperations } from "../../../testing/causes/messages/subject.ts";
-import { type Content, Html, markup } from "../../../util/html.ts";
+import { type Content, Html, markup } from "../../../testing/util/html.ts";
 import type { Diagnosed, Diagnosis } from "../../diagnosis/diagnose.ts";
 import type { EndedRun } from "../../diagnosis/examine.ts";
 import type { Story } from "../../diagnosis/story/story.ts";

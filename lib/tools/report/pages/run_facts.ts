@@ -3,7 +3,7 @@
  * and its challenge.
  */
 import { basename, resolve } from "node:path";
-import { splitWords } from "../../../util/shell_words.ts";
+import { splitWords } from "../../util/shell_words.ts";
 import type { StoredLeaks, StoredResults } from "../store/results.ts";
 
 /** The texts that identify a run in the list. */

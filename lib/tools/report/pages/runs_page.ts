@@ -2,7 +2,7 @@
  * Renders the pages of `gyre serve`: the list of stored runs, and the list of a
  * directory's files.
  */
-import { type Content, Html, markup } from "../../../util/html.ts";
+import { type Content, Html, markup } from "../../../testing/util/html.ts";
 import { endingOf, shadeOf } from "../../diagnosis/analysis/ending.ts";
 import { limitedFigures } from "../../diagnosis/analysis/summary.ts";
 import { withWarning } from "../../diagnosis/words/ending_words.ts";

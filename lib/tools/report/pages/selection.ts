@@ -6,9 +6,9 @@
 import { SERVICES } from "../../../core/node/services.ts";
 import { isClient } from "../../../testing/causes/messages/message.ts";
 import { formatPreciseSeconds } from "../../../testing/causes/phrases.ts";
-import { type Html, markup } from "../../../util/html.ts";
+import { type Html, markup } from "../../../testing/util/html.ts";
 import type { Arrow } from "../../diagnosis/story/story.ts";
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../util/plain_text.ts";
 import type { ExcerptRenderer } from "./excerpt_renderer.ts";
 
 /**

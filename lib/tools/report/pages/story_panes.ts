@@ -3,14 +3,14 @@
  * below it. A failure gets the user's code and the messages. A pass gets its
  * figures, and the list of what was not checked.
  */
-import { type Content, type Html, markup } from "../../../util/html.ts";
+import { type Content, type Html, markup } from "../../../testing/util/html.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { endingOf, shadeOf } from "../../diagnosis/analysis/ending.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { Contrast } from "../../diagnosis/expected/contrast.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import { withWarning } from "../../diagnosis/words/ending_words.ts";
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../util/plain_text.ts";
 import { type Note, statementLines } from "../../diagnosis/words/note.ts";
 import type { Sources } from "../../source/sources.ts";
 import { sequence } from "../diagram/sequence.ts";

@@ -3,7 +3,7 @@
  * type, and the route on which the slowest value reached all nodes.
  */
 import type { Route } from "../../../testing/causes/messages/spread.ts";
-import { type Content, type Html, markup } from "../../../util/html.ts";
+import { type Content, type Html, markup } from "../../../testing/util/html.ts";
 import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
 import { percent } from "../diagram/plot.ts";
 import {

@@ -1,7 +1,7 @@
 /** Reads and hides the values of `--env` in a command line. */
-import { HIDDEN } from "../../../util/secrets.ts";
-import { quoted } from "../../../util/shell.ts";
-import { replaceWords, splitWords } from "../../../util/shell_words.ts";
+import { HIDDEN } from "../../../testing/util/secrets.ts";
+import { quoted } from "../../util/shell.ts";
+import { replaceWords, splitWords } from "../../util/shell_words.ts";
 import type { Variables } from "../../languages/runtime.ts";
 import { findSecrets } from "./hider.ts";
 

@@ -10,7 +10,7 @@ import {
 import { join } from "node:path";
 import { isObject } from "../../../util/is_object.ts";
 import { orElse } from "../../../util/or_else.ts";
-import { HIDDEN } from "../../../util/secrets.ts";
+import { HIDDEN } from "../../../testing/util/secrets.ts";
 import type { NodeCommand, Variables } from "../../languages/runtime.ts";
 
 /** The name of the file in a run's directory. */

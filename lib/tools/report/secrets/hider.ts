@@ -4,7 +4,7 @@
  */
 import { SERVICES } from "../../../core/node/services.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
-import { Hider, type Secret } from "../../../util/secrets.ts";
+import { Hider, type Secret } from "../../../testing/util/secrets.ts";
 import type { NodeCommand } from "../../languages/runtime.ts";
 
 /** Some variables, and the program that gets them. */

@@ -2,7 +2,7 @@
 import { JSON_STRING } from "../../../util/exact_json.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { orElse } from "../../../util/or_else.ts";
-import type { Hider } from "../../../util/secrets.ts";
+import type { Hider } from "../../../testing/util/secrets.ts";
 
 /** Matches a string, a number or a bracket. Captures the token, and the colon after a key. */
 const TOKEN = new RegExp(

@@ -2,7 +2,7 @@
  * Prepares a result for an output that people share, before it is laid out. The
  * terminal gets the original, so that the user can type its commands.
  */
-import type { Hider } from "../../../util/secrets.ts";
+import type { Hider } from "../../../testing/util/secrets.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import type { Note, Statement } from "../../diagnosis/words/note.ts";

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { JSON_STRING } from "../../../util/exact_json.ts";
 import { orElse } from "../../../util/or_else.ts";
-import type { Hider } from "../../../util/secrets.ts";
+import type { Hider } from "../../../testing/util/secrets.ts";
 import { textOf } from "../../languages/shared/folders.ts";
 import { hideVariables, readVariables } from "./command_variables.ts";
 import { readEnvFile } from "./env_file.ts";

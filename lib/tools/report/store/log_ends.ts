@@ -1,7 +1,7 @@
 /** Reads the ends of the nodes' logs, for a report. */
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from "node:fs";
 import { basename, join } from "node:path";
-import { excerpt } from "../../../util/shorten.ts";
+import { excerpt } from "../../../testing/util/shorten.ts";
 
 /** The largest length of a node's log in the report, in characters. */
 const MAX_LENGTH = 100_000;

@@ -10,7 +10,7 @@ import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/causes/phrases.ts";
 import type { Blame, StoredMark } from "../../../testing/causes/pointers.ts";
 import type { Fault } from "../../../testing/trace/fault.ts";
 import { parseExact, stringifyExact } from "../../../util/exact_json.ts";
-import { shorten } from "../../../util/shorten.ts";
+import { shorten } from "../../../testing/util/shorten.ts";
 import type { Senders } from "../../diagnosis/analysis/source_lines.ts";
 import type { NodeCommand } from "../../languages/runtime.ts";
 import type { SentMessage } from "../../runner/network.ts";

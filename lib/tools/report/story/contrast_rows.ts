@@ -1,7 +1,7 @@
 /** Lays out what was expected of a reply, and what was found. */
-import { indentedTable } from "../../../util/columns.ts";
+import { indentedTable } from "../../util/columns.ts";
 import type { Contrast } from "../../diagnosis/expected/contrast.ts";
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../util/plain_text.ts";
 import { sentenceRows, type Style } from "./style.ts";
 
 /**

@@ -13,7 +13,7 @@ import {
   type NonEmpty,
 } from "../../../util/non_empty.ts";
 import type { SourceMark } from "../../diagnosis/story/story.ts";
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../util/plain_text.ts";
 import { wrap } from "../../../util/wrap.ts";
 import { countText } from "../../source/counted_lines.ts";
 import { markAt, type Quote } from "../../source/quote.ts";

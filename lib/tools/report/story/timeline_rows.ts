@@ -6,7 +6,7 @@
  * A marker precedes the row: ">" for a blamed event, which shows the mistake,
  * and "?" for an unowned call, which may serve another request.
  */
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../util/plain_text.ts";
 import { wrap } from "../../../util/wrap.ts";
 import { placeNamer } from "../../source/place_namer.ts";
 import { formatEventTime } from "../text/event_time.ts";

@@ -6,7 +6,7 @@
 import process from "node:process";
 import { format } from "node:util";
 import { errorCode } from "../../../util/describe_error.ts";
-import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
+import { sanitizeForTerminal } from "../../util/sanitize_for_terminal.ts";
 
 /** Captures a text from its colour's code to the reset. */
 // deno-lint-ignore no-control-regex

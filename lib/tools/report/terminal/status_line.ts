@@ -1,6 +1,6 @@
 /** Shows progress on stderr. */
 import process from "node:process";
-import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
+import { sanitizeForTerminal } from "../../util/sanitize_for_terminal.ts";
 
 /** Moves to the start of the line, and clears it. */
 const CLEAR = "\r\x1b[K";

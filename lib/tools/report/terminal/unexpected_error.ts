@@ -5,7 +5,7 @@
  */
 import process from "node:process";
 import { errorCode } from "../../../util/describe_error.ts";
-import { IS_SOURCE } from "../../../util/installation.ts";
+import { IS_SOURCE } from "../../util/installation.ts";
 
 /**
  * The names of the errors that the runtime throws for a mistake in the code.

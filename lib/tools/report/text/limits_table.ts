@@ -3,8 +3,8 @@
  * challenge.
  */
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
-import { alignColumns } from "../../../util/columns.ts";
-import { formatThousands } from "../../../util/format_thousands.ts";
+import { alignColumns } from "../../util/columns.ts";
+import { formatThousands } from "../../util/format_thousands.ts";
 import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
 import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
 import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";

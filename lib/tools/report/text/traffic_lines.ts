@@ -9,15 +9,15 @@ import type { MessageTypeStats } from "../../../testing/causes/messages/message_
 import type { Route } from "../../../testing/causes/messages/spread.ts";
 import { formatSeconds } from "../../../testing/causes/phrases.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
-import { alignColumns } from "../../../util/columns.ts";
-import { formatThousands } from "../../../util/format_thousands.ts";
+import { alignColumns } from "../../util/columns.ts";
+import { formatThousands } from "../../util/format_thousands.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
-import { excerpt } from "../../../util/shorten.ts";
+import { excerpt } from "../../../testing/util/shorten.ts";
 import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
 import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
-import { plainText } from "../../../util/plain_text.ts";
+import { plainText } from "../../util/plain_text.ts";
 
 /** A message type's label is cut after this many characters. */
 const MAX_LABEL_LENGTH = 40;

@@ -5,7 +5,7 @@
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { startThread } from "../../process/worker_thread.ts";
 import { stringifyExact } from "../../../util/exact_json.ts";
-import { moduleUrl } from "../../../util/installation.ts";
+import { moduleUrl } from "../../util/installation.ts";
 import { isOpen } from "../load.ts";
 import type { TestOptions } from "../options.ts";
 

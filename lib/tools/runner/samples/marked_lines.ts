@@ -3,9 +3,13 @@
  * » enclose their difference. Unlike a caret below, they stay in place if a
  * line wraps.
  */
-import { escapeInvisible } from "../../../util/characters.ts";
+import { escapeInvisible } from "../../util/characters.ts";
 import type { Difference } from "./difference.ts";
-import { excerpt, shorten, shortenStart } from "../../../util/shorten.ts";
+import {
+  excerpt,
+  shorten,
+  shortenStart,
+} from "../../../testing/util/shorten.ts";
 
 /** The most characters before, inside and after the marks. */
 const MAX_PART = 150;

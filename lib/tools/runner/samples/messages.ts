@@ -7,7 +7,7 @@ import { parseExact, parseUnsafeInteger } from "../../../util/exact_json.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { isObject } from "../../../util/is_object.ts";
 import { orElse } from "../../../util/or_else.ts";
-import { isTooDeep } from "../../../util/json_depth.ts";
+import { isTooDeep } from "../../../testing/util/json_depth.ts";
 
 /** A line that is a message, or only a message's body. */
 export interface SampleMessage {

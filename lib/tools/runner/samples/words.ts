@@ -3,14 +3,14 @@
  */
 import { findKnownFix } from "../../languages/runtimes.ts";
 import { exitText } from "../../process/machine.ts";
-import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
+import { sanitizeForTerminal } from "../../util/sanitize_for_terminal.ts";
 import { plural } from "../../../util/plural.ts";
 import { type FailedSample, hasCrashed, type SampleResult } from "./check.ts";
 import { FIRST_ID_FLAG, startsWithRandomId } from "./first_id.ts";
 import { markedLines } from "./marked_lines.ts";
 import { readMessage } from "./messages.ts";
 import { isFailedExit } from "./pipe.ts";
-import { excerpt } from "../../../util/shorten.ts";
+import { excerpt } from "../../../testing/util/shorten.ts";
 
 /** The number of log lines that are shown, and the most characters of each. */
 const LOG = { lines: 8, width: 200 };

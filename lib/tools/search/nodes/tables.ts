@@ -21,7 +21,7 @@ import {
 } from "../../../testing/sim/mod.ts";
 import { describeFault } from "../../../testing/trace/fault.ts";
 import { countOperations } from "../../../testing/sim/shrink.ts";
-import { alignColumns } from "../../../util/columns.ts";
+import { alignColumns } from "../../util/columns.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Planned } from "./plan.ts";

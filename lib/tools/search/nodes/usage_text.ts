@@ -1,5 +1,5 @@
 /** Rewords the simulator's errors about its options for the command line. */
-import { OptionError } from "../../../util/option_error.ts";
+import { OptionError } from "../../../testing/util/option_error.ts";
 
 /**
  * The flags of the options that only the simulator can check, because they

@@ -18,7 +18,7 @@ import {
 } from "../../../../lib/commands/test/samples/lines.ts";
 import { samplesOnPage } from "../../../../lib/commands/test/samples/page.ts";
 import { SAMPLE_TIMEOUT_MS } from "../../../../lib/testing/maelstrom/built_in.ts";
-import { TOO_DEEP_DESCRIPTION } from "../../../../lib/util/json_depth.ts";
+import { TOO_DEEP_DESCRIPTION } from "../../../../lib/testing/util/json_depth.ts";
 import { checkTable } from "../../../support/commands/check_table.ts";
 import { refusal } from "../../helpers.ts";
 

@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { assert } from "@std/assert";
 import { orElse } from "../../../../lib/util/or_else.ts";
-import { quoted } from "../../../../lib/util/shell.ts";
+import { quoted } from "../../../../lib/tools/util/shell.ts";
 import { GYRE } from "../../../support/commands/repository.ts";
 
 export const IDLE = /watching \d+ files?/;

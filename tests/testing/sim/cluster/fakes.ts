@@ -5,7 +5,7 @@ import {
 } from "../../../../lib/testing/sim/cluster/envelope.ts";
 import type { PipesWorld } from "../../../../lib/testing/sim/cluster/pipes_world.ts";
 import type { ObservedRpc } from "../../../../lib/testing/checkers/observed_rpc.ts";
-import { EventQueue } from "../../../../lib/util/event_queue.ts";
+import { EventQueue } from "../../../../lib/testing/util/event_queue.ts";
 import { Random } from "../../../../lib/util/random.ts";
 
 /** A scheduler whose time moves only when a test says so. */

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { ErrorCode, RpcError } from "../../../../lib/util/errors.ts";
-import { TOO_DEEP_DESCRIPTION } from "../../../../lib/util/json_depth.ts";
+import { TOO_DEEP_DESCRIPTION } from "../../../../lib/testing/util/json_depth.ts";
 import type { ProcessObserver } from "../../../../lib/testing/sim/cluster/process_observer.ts";
 import { ENDED_KEPT } from "../../../../lib/testing/sim/mod.ts";
 import { TestProcess } from "./test_process.ts";

@@ -6,7 +6,7 @@ import {
   buildAgent,
 } from "../../../../lib/tools/languages/jvm/agent.ts";
 import { probe } from "../../../../lib/tools/languages/jvm/probe.ts";
-import { EMBEDDED } from "../../../../lib/util/embedded.ts";
+import { EMBEDDED } from "../../../../lib/tools/util/embedded.ts";
 import {
   folderWith,
   posixTest,

@@ -7,7 +7,7 @@ import { compiler } from "../../../../lib/tools/languages/rust/build.ts";
 import { chooseProgram } from "../../../../lib/tools/languages/rust/cargo.ts";
 import { NotOneProgram } from "../../../../lib/tools/languages/shared/program_errors.ts";
 import { BuildFailure } from "../../../../lib/tools/languages/shared/toolchain.ts";
-import { EMBEDDED } from "../../../../lib/util/embedded.ts";
+import { EMBEDDED } from "../../../../lib/tools/util/embedded.ts";
 import {
   fakeTools,
   folderWith,

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { writeFiles } from "../../../../lib/tools/process/files.ts";
 import { isOwnFile } from "../../../../lib/tools/languages/shared/own_files.ts";
-import { moduleUrl } from "../../../../lib/util/installation.ts";
+import { moduleUrl } from "../../../../lib/tools/util/installation.ts";
 import { temporaryFolder, test } from "../../../support/permissions.ts";
 
 test("own files: packages and copies of Gyre are not the user's, whatever their form", () => {

@@ -7,7 +7,7 @@ import { figuresPane } from "../../../../lib/tools/report/pages/figures_pane.ts"
 import { trafficParts } from "../../../../lib/tools/report/pages/traffic_part.ts";
 import { STABLE_LATENCY } from "../../../../lib/tools/report/text/limits_table.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
-import { markup } from "../../../../lib/util/html.ts";
+import { markup } from "../../../../lib/testing/util/html.ts";
 
 const LATENCY = "Latency of requests";
 

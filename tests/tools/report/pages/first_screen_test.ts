@@ -12,8 +12,8 @@ import type { Story } from "../../../../lib/tools/diagnosis/story/story.ts";
 import { page } from "../../../../lib/tools/report/pages/page.ts";
 import { runsPage } from "../../../../lib/tools/report/pages/runs_page.ts";
 import { nameAfterTime } from "../../../../lib/tools/report/store/store.ts";
-import { EMBEDDED } from "../../../../lib/util/embedded.ts";
-import { markup } from "../../../../lib/util/html.ts";
+import { EMBEDDED } from "../../../../lib/tools/util/embedded.ts";
+import { markup } from "../../../../lib/testing/util/html.ts";
 import { block, mark, sourcesOf } from "../../../support/source/sources.ts";
 import { arrow, failure, note } from "../../../support/report/story_parts.ts";
 

@@ -5,7 +5,7 @@ import {
   record,
 } from "../../../../lib/tools/report/pages/recording.ts";
 import type { SentMessage } from "../../../../lib/tools/runner/network.ts";
-import { Hider } from "../../../../lib/util/secrets.ts";
+import { Hider } from "../../../../lib/testing/util/secrets.ts";
 
 /** Returns a run with a message in each ms. */
 function runOf(count: number, line = "{}") {

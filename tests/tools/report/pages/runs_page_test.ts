@@ -2,7 +2,10 @@
 import { assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { runsPage } from "../../../../lib/tools/report/pages/runs_page.ts";
-import { quotedForSh, quotedForWindows } from "../../../../lib/util/shell.ts";
+import {
+  quotedForSh,
+  quotedForWindows,
+} from "../../../../lib/tools/util/shell.ts";
 import { testOn } from "../../../support/report/test_on.ts";
 
 Deno.test("for older runs, the list reads the program, the kind of run and the challenge from the command", () => {

@@ -4,7 +4,7 @@ import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { compressRecording } from "../../../../lib/tools/report/pages/recording.ts";
-import { quoted } from "../../../../lib/util/shell.ts";
+import { quoted } from "../../../../lib/tools/util/shell.ts";
 import { folderWith, posixTest } from "../../../support/languages/fakes.ts";
 import { recordingIn, served } from "../../../support/report/served.ts";
 

@@ -4,7 +4,7 @@ import {
   hideVariables,
   readVariables,
 } from "../../../../lib/tools/report/secrets/command_variables.ts";
-import { quoted } from "../../../../lib/util/shell.ts";
+import { quoted } from "../../../../lib/tools/util/shell.ts";
 
 const commandOf = (line: string) => line.split(" ").map(quoted).join(" ");
 

@@ -3,7 +3,7 @@ import {
   hideInJson,
   hideInJsonLines,
 } from "../../../../lib/tools/report/secrets/json.ts";
-import { Hider } from "../../../../lib/util/secrets.ts";
+import { Hider } from "../../../../lib/testing/util/secrets.ts";
 
 const hiderOf = (...values: string[]) =>
   new Hider(values.map((value) => ({ name: "KEY", value })));

@@ -5,8 +5,8 @@ import { shareResult } from "../../../../lib/tools/report/secrets/shared_result.
 import { TimedLogs } from "../../../../lib/tools/report/store/timed_logs.ts";
 import { errorResult } from "../../../../lib/tools/report/terminal/command_result.ts";
 import { diagnosedResult } from "../../../../lib/tools/report/terminal/result_text.ts";
-import { Hider } from "../../../../lib/util/secrets.ts";
-import { quoted } from "../../../../lib/util/shell.ts";
+import { Hider } from "../../../../lib/testing/util/secrets.ts";
+import { quoted } from "../../../../lib/tools/util/shell.ts";
 import { test } from "../../../support/permissions.ts";
 import { storedIn } from "../../../support/results.ts";
 import type { FakeProgram } from "../../../support/runner/fake_machine.ts";

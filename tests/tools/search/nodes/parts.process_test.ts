@@ -6,7 +6,7 @@ import { prepareNode } from "../../../../lib/tools/search/nodes/prepare.ts";
 import { scenarioNamed } from "../../../../lib/tools/search/nodes/scenario_named.ts";
 import { usageText } from "../../../../lib/tools/search/nodes/usage_text.ts";
 import { WorkerError } from "../../../../lib/tools/search/watched_worker.ts";
-import { OptionError } from "../../../../lib/util/option_error.ts";
+import { OptionError } from "../../../../lib/testing/util/option_error.ts";
 import { test } from "../../../support/permissions.ts";
 import { messageOf, resultOf } from "../../../support/runner/records.ts";
 

@@ -5,7 +5,7 @@
  */
 import { canonical } from "../../../../util/canonical.ts";
 import { isObject } from "../../../../util/is_object.ts";
-import { isTooDeep } from "../../../../util/json_depth.ts";
+import { isTooDeep } from "../../../util/json_depth.ts";
 import { orElse } from "../../../../util/or_else.ts";
 import { isNumeric } from "../../messages/fields.ts";
 import { isCollection } from "../../messages/relevance.ts";

@@ -4,7 +4,7 @@
  * class.
  */
 import { basename } from "node:path";
-import { indentedTable } from "../../../../util/columns.ts";
+import { indentedTable } from "../../../util/columns.ts";
 import { groupBy } from "../../../../util/group_by.ts";
 import { lastItem, type NonEmpty } from "../../../../util/non_empty.ts";
 import { ANONYMOUS, type Site } from "../../../languages/runtime.ts";

@@ -3,7 +3,7 @@ import {
   findJsonDifference,
   isEqualInAnyOrder,
   mayBeReordered,
-} from "../../lib/util/json_difference.ts";
+} from "../../../lib/testing/checkers/json_difference.ts";
 
 Deno.test("findJsonDifference: ignores the order of fields, but not of items", () => {
   assertEquals(

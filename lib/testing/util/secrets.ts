@@ -3,8 +3,8 @@
  * escapes and line breaks, so only letters and digits are compared, and escapes
  * are decoded first.
  */
-import { getOrInsert } from "./get_or_insert.ts";
-import { orElse } from "./or_else.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
+import { orElse } from "../../util/or_else.ts";
 
 /** The placeholder that replaces a secret. */
 export const HIDDEN = "[hidden]";

@@ -1,11 +1,11 @@
 import { assertEquals } from "@std/assert";
-import config from "../../deno.json" with { type: "json" };
+import config from "../../../deno.json" with { type: "json" };
 import {
   EXPORTS,
   IS_PACKAGE,
   IS_SOURCE,
   moduleUrl,
-} from "../../lib/util/installation.ts";
+} from "../../../lib/tools/util/installation.ts";
 
 Deno.test("installation: a clone runs from its sources", () => {
   assertEquals([IS_SOURCE, IS_PACKAGE], [true, false]);
@@ -19,6 +19,6 @@ Deno.test("installation: its modules are the exports of deno.json, except the co
     ) => [`.${name}`, moduleUrl(path)]),
     Object.entries(exported).map((
       [name, path],
-    ) => [name, new URL(`../../${path}`, import.meta.url).href]),
+    ) => [name, new URL(`../../../${path}`, import.meta.url).href]),
   );
 });

@@ -5,7 +5,7 @@ import {
   shorten,
   shortenMiddle,
   shortenStart,
-} from "../../lib/util/shorten.ts";
+} from "../../../lib/testing/util/shorten.ts";
 
 Deno.test("shorten: a text that fits stays, and a cut is marked", () => {
   assertEquals([shorten("abc", 3), shorten("abcd", 3)], ["abc", "abc…"]);

@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import { sanitizeForTerminal } from "../../lib/util/sanitize_for_terminal.ts";
-import { hexCode } from "../../lib/util/unicode_escape.ts";
+import { sanitizeForTerminal } from "../../../lib/tools/util/sanitize_for_terminal.ts";
+import { hexCode } from "../../../lib/util/unicode_escape.ts";
 
 Deno.test("sanitizeForTerminal: it drops colours and the carriage return of a line break", () => {
   assertEquals(sanitizeForTerminal("\x1b[1;31ma\x1b[m\tb\r\n"), "a\tb\n");

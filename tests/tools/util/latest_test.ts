@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { Latest } from "../../lib/util/latest.ts";
+import { Latest } from "../../../lib/tools/util/latest.ts";
 
 Deno.test("Latest has exactly the last items, before and after it drops a batch", () => {
   const latest = new Latest<number>(3);

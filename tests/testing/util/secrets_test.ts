@@ -1,13 +1,13 @@
 import { assertEquals } from "@std/assert";
-import { Hider } from "../../lib/util/secrets.ts";
-import { quotedForSh } from "../../lib/util/shell.ts";
-import fc from "../support/fast_check.ts";
-import { byForm } from "../support/form.ts";
+import { Hider } from "../../../lib/testing/util/secrets.ts";
+import { quotedForSh } from "../../../lib/tools/util/shell.ts";
+import fc from "../../support/fast_check.ts";
+import { byForm } from "../../support/form.ts";
 import {
   assertLacks,
   LONG_VALUES,
   SPELLINGS,
-} from "../support/report/secret_values.ts";
+} from "../../support/report/secret_values.ts";
 
 const hiderOf = (...values: string[]) =>
   new Hider(values.map((value) => ({ name: "N", value })));

@@ -1,5 +1,5 @@
 /** Aligns text in columns, for tables in the terminal. */
-import { memoized } from "./memoized.ts";
+import { memoized } from "../../util/memoized.ts";
 
 export interface ColumnLayout {
   /** The text before each line (default: none). */

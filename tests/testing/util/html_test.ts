@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { Html, mapTexts, markup } from "../../lib/util/html.ts";
+import { Html, mapTexts, markup } from "../../../lib/testing/util/html.ts";
 
 Deno.test("markup: it escapes text, keeps HTML, and skips false and undefined", () => {
   const list = [new Html("<br>"), 0, false as const, undefined, "<"];

@@ -1,5 +1,5 @@
 /** Sanitizes untrusted text, such as node output or file names, for a terminal. */
-import { unicodeEscape } from "./unicode_escape.ts";
+import { unicodeEscape } from "../../util/unicode_escape.ts";
 
 /** Matches ANSI colour sequences, and the CR of a CRLF line ending. */
 // deno-lint-ignore no-control-regex

@@ -3,8 +3,8 @@
  * bigint for a large integer and a {@linkcode WholeFloat} for `1.0`, so `typeof`
  * would give the wrong answer.
  */
-import { isObject } from "./is_object.ts";
-import { VerbatimNumber, WholeFloat } from "./whole_float.ts";
+import { isObject } from "../../util/is_object.ts";
+import { VerbatimNumber, WholeFloat } from "../../util/whole_float.ts";
 
 export function isJsonNumber(
   value: unknown,

@@ -2,7 +2,7 @@
  * Limits the nesting depth of JSON. Gyre compares and prints values recursively, so
  * unlimited nesting could overflow the stack.
  */
-import { JSON_STRING } from "./exact_json.ts";
+import { JSON_STRING } from "../../util/exact_json.ts";
 
 /** The maximum nesting depth. A message's envelope and body use two of the levels. */
 export const MAX_DEPTH = 1000;

@@ -1,14 +1,17 @@
 import { assertEquals } from "@std/assert";
 import process from "node:process";
-import { quotedForSh, quotedForWindows } from "../../lib/util/shell.ts";
-import { replaced } from "../support/replaced.ts";
+import {
+  quotedForSh,
+  quotedForWindows,
+} from "../../../lib/tools/util/shell.ts";
+import { replaced } from "../../support/replaced.ts";
 
 /** Loads a copy of the module, which reads the platform once. */
 async function shellOf(platform: "linux" | "win32") {
   using _platform = replaced(process, { platform });
   return platform === "linux"
-    ? await import("../../lib/util/shell.ts?linux")
-    : await import("../../lib/util/shell.ts?win32");
+    ? await import("../../../lib/tools/util/shell.ts?linux")
+    : await import("../../../lib/tools/util/shell.ts?win32");
 }
 
 Deno.test("shell: Windows gets double quotes, and variables through cmd", async () => {

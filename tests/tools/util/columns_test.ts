@@ -1,5 +1,8 @@
 import { assertEquals } from "@std/assert";
-import { alignColumns, indentedTable } from "../../lib/util/columns.ts";
+import {
+  alignColumns,
+  indentedTable,
+} from "../../../lib/tools/util/columns.ts";
 
 const ROWS = [["a", "1", "x"], ["long", "100", ""]];
 

@@ -1,5 +1,9 @@
 /** A queue of future events in virtual time. */
-import { DeadlineHeap, type HeapEntry, NOT_IN_HEAP } from "./deadline_heap.ts";
+import {
+  DeadlineHeap,
+  type HeapEntry,
+  NOT_IN_HEAP,
+} from "../../util/deadline_heap.ts";
 
 interface ScheduledEvent extends HeapEntry {
   readonly fn: () => void;

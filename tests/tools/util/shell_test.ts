@@ -1,6 +1,6 @@
 /** The quotes in printed commands. `deno task verify smoke` gives such commands to real shells. */
 import { assertEquals } from "@std/assert";
-import { quotedForWindows } from "../../lib/util/shell.ts";
+import { quotedForWindows } from "../../../lib/tools/util/shell.ts";
 
 Deno.test("a word for Windows gets only the quotes that cmd and PowerShell need", () => {
   const words = {

@@ -4,7 +4,7 @@ import {
   escapeInvisible,
   oddCharacters,
   withPlainSpaces,
-} from "../../lib/util/characters.ts";
+} from "../../../lib/tools/util/characters.ts";
 
 Deno.test("characters: each has a name that a reader can see", () => {
   const names = {

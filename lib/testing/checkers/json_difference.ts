@@ -1,6 +1,6 @@
 /** Finds the first place at which two JSON values differ. */
-import { canonical } from "./canonical.ts";
-import { isObject } from "./is_object.ts";
+import { canonical } from "../../util/canonical.ts";
+import { isObject } from "../../util/is_object.ts";
 
 /** A key that a path can show after a dot. */
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;

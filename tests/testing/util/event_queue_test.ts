@@ -1,5 +1,5 @@
 import { assertEquals, assertStrictEquals, assertThrows } from "@std/assert";
-import { EventQueue } from "../../lib/util/event_queue.ts";
+import { EventQueue } from "../../../lib/testing/util/event_queue.ts";
 
 Deno.test("EventQueue: first shows the next event without taking it", () => {
   const queue = new EventQueue();

@@ -3,7 +3,7 @@
  * invisible characters that web pages and editors slip into copied text, and
  * the replacement character that stands for an undecodable byte.
  */
-import { hexCode, unicodeEscape } from "./unicode_escape.ts";
+import { hexCode, unicodeEscape } from "../../util/unicode_escape.ts";
 
 /** The reason why a character is odd. */
 export type OddKind = "quote" | "space" | "invisible" | "undecodable";

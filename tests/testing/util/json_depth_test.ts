@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { isTooDeep, MAX_DEPTH } from "../../lib/util/json_depth.ts";
+import { isTooDeep, MAX_DEPTH } from "../../../lib/testing/util/json_depth.ts";
 
 const nested = (depth: number) => "[".repeat(depth) + "]".repeat(depth);
 
