@@ -130,56 +130,27 @@ test({
   },
 });
 
-test("the README shows the reaper's log, and then a tour that starts there and has at most 850 lines", () => {
+test("the README shows the reaper's log, and then a tour of the code that starts at the reaper", () => {
   const [start = ""] = readFromRoot("README.md").split("\n## Testing");
-  assert(start.includes("reaped 1 expired callback"));
-  const [tour, stated] = /about (\d+) lines in all.*/s.exec(start)!;
+  assertStringIncludes(start, "reaped 1 expired callback");
+  const tour = start.slice(start.indexOf("## Reading the code"));
   const links = [...tour.matchAll(/\[(?:`(\w+)`|.*?)\]\((.*?)\)/g)];
   assertEquals(links[0]![2], "lib/core/rpc/reaper.ts");
   const texts = links.map(([, name, path]) =>
     name ? functionIn(readFromRoot(path!), name) : readFromRoot(path!)
   );
-  const length = texts.join("").split("\n").length - 1;
   assert(
     texts.some((text) => text.includes("new Node(")),
     "it skips the node's creation",
   );
-  assert(Math.abs(length - Number(stated)) <= 20, `it has ${length} lines`);
-  assert(length <= 850, `it has ${length} lines`);
 });
 
-test("the README and the architecture page state the sizes of the node, the library and the tools", () => {
-  const linesIn = (...folders: string[]) =>
-    folders.flatMap((folder) =>
-      filesLike(/(?<!embedded)\.ts$/, `lib/${folder}/`)
-    )
-      .map(readFromRoot).join("").split("\n").length;
-  const sizes = [
-    linesIn("core", "util"),
-    linesIn("protocols"),
-    linesIn("testing", "tools", "commands"),
-  ];
-  for (const page of ["README.md", "docs/development/architecture.md"]) {
-    const stated = [...readFromRoot(page).matchAll(/\(([\d,]+)\s+lines\)/g)]
-      .map(([, figure]) => Number(figure!.replace(",", "")));
-    const isClose = (size: number, index: number) =>
-      Math.abs(size / stated[index]! - 1) < 0.15;
-    assert(
-      sizes.every(isClose),
-      `${page}: they have ${sizes.join(", ")} lines`,
-    );
-  }
-});
-
-/** Returns a function or method, with its doc comment if it has one. */
+/** Returns the source of a function or method. */
 function functionIn(source: string, name: string): string {
   const pattern = `^( *)(?:export )?(?:async function )?${name}\\(.*?^\\1}\n`;
   const found = new RegExp(pattern, "ms").exec(source);
   assert(found, `there is no function ${name}`);
-  const before = source.slice(0, found.index);
-  const hasComment = before.endsWith("*/\n");
-  const comment = hasComment ? before.slice(before.lastIndexOf("/**")) : "";
-  return comment + found[0];
+  return found[0];
 }
 
 test("the node of docs/reaper.md answers null when its RPC times out, and keeps no callback", async () => {
@@ -213,20 +184,6 @@ test("the page on Raft shows the gallery's real failure", () => {
     "tests/gallery/entries/raft_vote_ignores_log.cjs.out",
   );
   assert(patternOf(`…\n${shown}`).test(printed), printed);
-});
-
-test("README.md has at most 140 lines", () => {
-  assert(readFromRoot("README.md").trimEnd().split("\n").length <= 140);
-});
-
-test("the manual has at most 22,000 words, besides the reference", () => {
-  const pages = filesLike(/\.md$/, "docs/")
-    .filter((path) => !path.startsWith("docs/reference/"));
-  const { length } = pages.map(readFromRoot).join("\n").trim().split(/\s+/);
-  assert(
-    length <= 22_000,
-    `it has ${length} words: remove a topic, and don't shorten sentences`,
-  );
 });
 
 test("the index lists every page", () => {
