@@ -17,7 +17,6 @@ const CONTENTS = [
   "README.md",
   "CHANGELOG.md",
   "CONTRIBUTING.md",
-  "contributing",
   "LICENSE",
   "docs",
   "lib/util/README.md",

@@ -1,6 +1,7 @@
 /**
  * Writes the hints of a valid test. A hint points out a bug or a risk that
- * Maelstrom overlooks. contributing/adding-a-hint.md has the steps for a new one.
+ * Maelstrom overlooks. docs/development/adding-a-hint.md has the steps for a
+ * new one.
  */
 import { hasAdditions } from "../../testing/checkers/data_kind.ts";
 import { formatSeconds, formatValue } from "../../testing/causes/phrases.ts";

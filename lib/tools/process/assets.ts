@@ -37,7 +37,6 @@ export const PACKAGE_CONTENTS: readonly string[] = [
   "README.md",
   "CHANGELOG.md",
   "CONTRIBUTING.md",
-  "contributing",
   "LICENSE",
   "bench/README.md",
   "bench/results",
