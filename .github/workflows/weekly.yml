@@ -19,17 +19,14 @@ jobs:
       matrix:
         search:
           - bugs
-          - core-mutants
           - coverage
           - elections
           - exercise
-          - exercise-cases
           - explore
+          - faults
           - fuzz
           - leaks --jobs 3
-          - mutants
-          - quotes
-          - seeds
+          - simulation
           - soak
           - verdicts
     steps:

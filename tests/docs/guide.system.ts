@@ -38,7 +38,7 @@ function applyDiff(project: Project, lines: string[]) {
 /** Returns the exit codes of the commands. */
 async function follow(text: string, env: Record<string, string> = {}) {
   using project = new Project({});
-  // `deno task verify smoke` checks the installation.
+  // `deno task verify first-steps` checks the installation.
   const [, example] = /^cp -r (\S+)/m.exec(GUIDE)!;
   cpSync(fileURLToPath(new URL(example!, root)), project.folder, {
     recursive: true,

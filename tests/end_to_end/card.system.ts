@@ -92,7 +92,7 @@ Deno.test("deno run main.ts passes the sample cases after set-up", async () => {
 });
 
 Deno.test("deno compile main.ts builds a node that passes the sample cases", async () => {
-  // On a closed network, the check `binary` has installed the runtime of the older Deno.
+  // On a closed network, the check `build` has installed the runtime of the older Deno.
   const [compiler, env] = await hasOfficialRuntime()
     ? [deno, {}]
     : [await npmProgram(OLD_DENO), {

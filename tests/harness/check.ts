@@ -4,18 +4,15 @@ import config from "../../deno.json" with { type: "json" };
 import { root } from "../support/root.ts";
 
 /** A command of Deno, in a full and a short form. */
-export interface Check {
-  does: string;
-  /** A paragraph for `deno task verify NAME --help`. */
-  details?: string;
+export interface Command {
   /** Deno's arguments for the full form. */
   full: string;
   /** Those for the short form, if it differs by more than `GYRE_FORM`. */
   short?: string;
   /** Only the tests whose names match one of these run in the short form. */
   shortTests?: readonly string[];
-  /** Whether it is a script with a `--help` of its own. */
-  hasOptions?: true;
+  /** Those for a script with options of its own. If the check is given options, only this script runs. */
+  script?: string;
   /** The npm package of another Deno that runs it. */
   deno?: string;
   /** The npm package of the runtime for its nodes, which becomes `GYRE_NODE`. */
@@ -29,8 +26,19 @@ export interface Check {
   isPortable?: true;
   /** Leaves it to `--all`. The value names the tests that cover its code for each change. */
   coveredBy?: string;
+}
+
+/** A name for `deno task verify`. It has one command, or several that don't depend on each other. */
+export type Check = (Command | { commands: readonly Command[] }) & {
+  does: string;
+  /** A paragraph for `deno task verify NAME --help`. */
+  details?: string;
   /** Marks a long check. `--all` runs its short form, and the weekly workflow its full form. */
   isLong?: true;
+};
+
+export function commandsOf(check: Check): readonly Command[] {
+  return "commands" in check ? check.commands : [check];
 }
 
 export type Checks = Readonly<Record<string, Check>>;
@@ -39,7 +47,7 @@ export type Checks = Readonly<Record<string, Check>>;
 export interface Stage {
   title: string;
   checks: Checks;
-  /** The number of checks that run at once. */
+  /** The number of commands that run at once. */
   jobs: number;
   /** Whether a failure ends the whole run. */
   isRequired?: true;
@@ -72,10 +80,10 @@ export function tests(...paths: string[]): string {
 export function script(
   command: string,
   shortOptions: string,
-): Pick<Check, "full" | "short" | "hasOptions"> {
+): Command {
   return {
     full: `run ${command}`,
     short: `run ${command} ${shortOptions}`,
-    hasOptions: true,
+    script: `run ${command}`,
   };
 }

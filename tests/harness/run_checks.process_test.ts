@@ -128,6 +128,23 @@ test("a short run leaves out the checks that others cover, and names them", asyn
   assertEquals(portable.ran, ["smoke"]);
 });
 
+test("each command of a check has its own result, and its own reason to be left out", async () => {
+  const { run } = await newCheckout();
+  const commands = [
+    { full: "eval Deno.exit(1)" },
+    { full: "eval Deno.exit(1)", coveredBy: "the others" },
+    { full: "eval Deno.exit(0)" },
+  ];
+  const { stdout, last } = await run(
+    {},
+    { many: { does: "", commands } },
+    { form: "short" },
+  );
+  assertEquals(last, "1 passed, 1 failed");
+  assertStringIncludes(stdout, "FAILED: many 1/3\n");
+  assertStringIncludes(stdout, "== not checked: many 2/3\n");
+});
+
 test("a resumed run skips only the checks that had passed at the interruption", async () => {
   const { cwd, run } = await newCheckout();
   // The second check keeps what a kill at that moment would leave.

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import type { Form } from "./command.ts";
 import { Progress } from "./progress.ts";
 import { excerptOf, type Result, resultOf } from "./result.ts";
-import { runCheck } from "./run_check.ts";
+import { runCommand } from "./run_command.ts";
 import { changesSince, snapshotOf } from "./snapshot.ts";
-import type { Check, Stage } from "./check.ts";
+import { type Checks, type Command, commandsOf, type Stage } from "./check.ts";
 
 /** The number of lines in which the end repeats the failures. */
 const SUMMARY_LINES = 38;
@@ -18,6 +18,14 @@ export interface RunOptions {
   /** Whether to skip the checks that the previous run passed with the same files. */
   resumes: boolean;
   isPortableOnly: boolean;
+}
+
+/** A command of a check, as this run executes it. */
+interface Job {
+  /** The check's name, and the command's number if there are several. */
+  name: string;
+  command: Command;
+  form: Form;
 }
 
 /** Runs the checks, and returns the exit code. The last line is "N passed, N failed". */
@@ -41,22 +49,17 @@ export async function runChecks(
   progress.save();
 
   const results: Result[] = [];
-  const run = async (name: string, check: Check): Promise<void> => {
+  const run = async ({ name, command, form }: Job): Promise<void> => {
     const passed = progress.done.get(name);
     if (passed !== undefined) {
       console.log(`== ${name}: passed in the previous run`);
       results.push({ name, output: "", passed, failed: 0 });
-    } else if (check.needsVariable && !Deno.env.has(check.needsVariable)) {
+    } else if (command.needsVariable && !Deno.env.has(command.needsVariable)) {
       console.log(
-        `== ${name}: not checked, as ${check.needsVariable} is not set`,
+        `== ${name}: not checked, as ${command.needsVariable} is not set`,
       );
     } else {
-      const result = await runCheck(
-        name,
-        check,
-        check.isLong ? "short" : form,
-        cwd,
-      );
+      const result = await runCommand(name, command, form, cwd);
       results.push(result);
       if (result.failed === 0) progress.done.set(name, result.passed);
       progress.save();
@@ -66,11 +69,11 @@ export async function runChecks(
   for (const { checks, jobs, isRequired } of stages) {
     const mustStop = () =>
       isRequired && results.some(({ failed }) => failed > 0);
-    const queue = Object.entries(checks)
-      .filter(([, check]) => isChosen(check, options)).values();
+    const queue = jobsOf(checks, form)
+      .filter((job) => isChosen(job, options)).values();
     await Promise.all(Array.from({ length: jobs }, async () => {
-      for (const [name, check] of queue) {
-        if (!mustStop()) await run(name, check);
+      for (const job of queue) {
+        if (!mustStop()) await run(job);
       }
     }));
     if (mustStop()) {
@@ -79,8 +82,8 @@ export async function runChecks(
     }
   }
 
-  const leftOut = stages.flatMap(({ checks }) => Object.entries(checks))
-    .filter(([, check]) => !isChosen(check, options)).map(([name]) => name);
+  const leftOut = stages.flatMap(({ checks }) => jobsOf(checks, form))
+    .filter((job) => !isChosen(job, options)).map(({ name }) => name);
   if (leftOut.length > 0) console.log(`== not checked: ${leftOut.join(", ")}`);
 
   const changes = await changesSince(snapshot, cwd);
@@ -93,9 +96,22 @@ export async function runChecks(
   return summarize(results);
 }
 
-function isChosen(check: Check, { form, isPortableOnly }: RunOptions): boolean {
-  if (isPortableOnly) return check.isPortable === true;
-  return form === "full" || check.coveredBy === undefined;
+function jobsOf(checks: Checks, form: Form): Job[] {
+  return Object.entries(checks).flatMap(([name, check]) =>
+    commandsOf(check).map((command, index, { length }) => ({
+      name: length === 1 ? name : `${name} ${index + 1}/${length}`,
+      command,
+      form: check.isLong ? "short" : form,
+    }))
+  );
+}
+
+function isChosen(
+  { command }: Job,
+  { form, isPortableOnly }: RunOptions,
+): boolean {
+  if (isPortableOnly) return command.isPortable === true;
+  return form === "full" || command.coveredBy === undefined;
 }
 
 function summarize(results: readonly Result[]): number {

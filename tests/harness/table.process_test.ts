@@ -4,14 +4,17 @@ import config from "../../deno.json" with { type: "json" };
 import { filesLike } from "../support/files.ts";
 import { test } from "../support/permissions.ts";
 import { root } from "../support/root.ts";
-import { argumentsOf, type Form } from "./command.ts";
+import { type Check, commandsOf } from "./check.ts";
+import { argumentsOf, commandsFor, type Form } from "./command.ts";
 import { CHECKS } from "./table.ts";
 
 const read = (path: string) => Deno.readTextFileSync(new URL(path, root));
 
 /** Returns the paths in the commands of a form, which may have wildcards. */
 function pathsOf(form: Form): string[] {
-  return Object.values(CHECKS).flatMap((check) => argumentsOf(check, form))
+  return Object.values(CHECKS).flatMap(commandsOf).flatMap((command) =>
+    argumentsOf(command, form)
+  )
     .flatMap((word) => word.split(/[=,]/))
     .filter((word) => /^tests\/.*\.ts$/.test(word));
 }
@@ -87,10 +90,30 @@ test("the weekly workflow runs every long check", () => {
 
 test("a plain .ci/run has no long check, and the tests that it relies on instead exist", () => {
   const files = filesLike(/./, "tests/");
-  for (const [name, { isLong, coveredBy }] of Object.entries(CHECKS)) {
-    assert(!isLong || coveredBy, `${name} must name the tests that cover it`);
-    for (const path of coveredBy?.match(/tests\/[\w./]+/g) ?? []) {
-      assert(files.some((file) => file.startsWith(path)), `${name}: ${path}`);
+  for (const [name, check] of Object.entries(CHECKS)) {
+    for (const { coveredBy } of commandsOf(check)) {
+      assert(
+        !check.isLong || coveredBy,
+        `${name} must name the tests that cover it`,
+      );
+      for (const path of coveredBy?.match(/tests\/[\w./]+/g) ?? []) {
+        assert(files.some((file) => file.startsWith(path)), `${name}: ${path}`);
+      }
     }
   }
+});
+
+Deno.test("options go to a check's script, or else to each of its commands that run tests", () => {
+  const linesOf = (check: Check, ...options: string[]): string[] =>
+    commandsFor(check, options).map(({ full }) => full);
+  const commands = [{ full: "test a" }, { full: "fmt" }, { full: "task test" }];
+  const plain = { does: "", commands };
+  assertEquals(linesOf(plain), ["test a", "fmt", "task test"]);
+  assertEquals(linesOf(plain, "--filter=x"), ["test a", "task test"]);
+  const withScript = {
+    does: "",
+    commands: [...commands, { full: "run b --all", script: "run b" }],
+  };
+  assertEquals(linesOf(withScript).at(-1), "run b --all");
+  assertEquals(linesOf(withScript, "--list"), ["run b"]);
 });

@@ -3,10 +3,10 @@ import { fileURLToPath } from "node:url";
 import { didYouMean } from "../../lib/util/suggest.ts";
 import { readTask, usageError } from "../../scripts/options.ts";
 import { root } from "../support/root.ts";
-import type { Check } from "./check.ts";
-import { commandOf } from "./command.ts";
+import type { Command } from "./check.ts";
+import { commandsFor, type Form, invocationOf, scriptOf } from "./command.ts";
 import { runChecks } from "./run_checks.ts";
-import { CHECKS, ON_REQUEST, STAGES } from "./table.ts";
+import { CHECKS, STAGES } from "./table.ts";
 import { HELP, helpFor, TASK_NAME } from "./verify_help.ts";
 
 const TASK = { name: TASK_NAME };
@@ -14,23 +14,40 @@ const TASK = { name: TASK_NAME };
 const isHelp = (arg: string) => arg === "--help" || arg === "-h";
 
 /** Runs a check in this terminal. All options except `--short` are the check's. */
-async function runOne(name: string, options: string[]): Promise<number> {
-  const checks = new Map(Object.entries({ ...CHECKS, ...ON_REQUEST }));
+async function runOne(name: string, args: string[]): Promise<number> {
+  const checks = new Map(Object.entries(CHECKS));
   const check = checks.get(name) ?? usageError(
     TASK,
     `there is no check '${name}'${didYouMean(name, [...checks.keys()])}`,
   );
-  if (!options.some(isHelp)) return await execute(check, options);
-  const code = check.hasOptions ? await execute(check, options) : 0;
-  const help = helpFor(name, check);
-  if (help !== "") console.log(check.hasOptions ? `\n${help}` : help);
-  return code;
+  const form = args.includes("--short") ? "short" : "full";
+  const options = args.filter((arg) => arg !== "--short");
+  const script = scriptOf(check);
+  if (options.some(isHelp)) {
+    const code = script ? await execute(script, form, options) : 0;
+    const help = helpFor(name, check);
+    if (help !== "") console.log(script ? `\n${help}` : help);
+    return code;
+  }
+  const commands = commandsFor(check, options);
+  if (commands.length === 0) {
+    usageError(TASK, `the check ${name} has no option '${options[0]}'`);
+  }
+  let exitCode = 0;
+  for (const command of commands) {
+    const code = await execute(command, form, options);
+    exitCode ||= code;
+  }
+  return exitCode;
 }
 
-async function execute(check: Check, options: string[]): Promise<number> {
-  const form = options.includes("--short") ? "short" : "full";
-  const { file, args, env } = await commandOf(check, form);
-  args.push(...options.filter((option) => option !== "--short"));
+async function execute(
+  command: Command,
+  form: Form,
+  options: string[],
+): Promise<number> {
+  const { file, args, env } = await invocationOf(command, form);
+  args.push(...options);
   return (await new Deno.Command(file, { args, env }).spawn().status).code;
 }
 

@@ -1,8 +1,9 @@
 /** The help of `deno task verify`, and that of each check. */
 import { formatHelpEntry } from "../../lib/util/help.ts";
 import { wrap } from "../../lib/util/wrap.ts";
-import type { Check, Checks } from "./check.ts";
-import { ON_REQUEST, STAGES } from "./table.ts";
+import { type Check, type Checks, commandsOf } from "./check.ts";
+import { runsTests, scriptOf } from "./command.ts";
+import { STAGES } from "./table.ts";
 
 export const TASK_NAME = "deno task verify";
 const COLUMNS = 80;
@@ -17,14 +18,9 @@ const OPTIONS = {
   "--portable": "only the checks that also work on macOS and Windows",
 };
 
-function markOf(check: Check): string {
-  if (check.isLong) return " **";
-  return check.coveredBy ? " *" : "";
-}
-
 function section(title: string, checks: Checks): string {
   const entries = Object.entries(checks).map(([name, check]) =>
-    formatHelpEntry(name + markOf(check), check.does)
+    formatHelpEntry(check.isLong ? `${name} *` : name, check.does)
   );
   return [`${title}:`, ...entries].join("\n");
 }
@@ -38,25 +34,28 @@ ${Object.entries(OPTIONS).map((entry) => formatHelpEntry(...entry)).join("\n")}
 
 ${STAGES.map(({ title, checks }) => section(title, checks)).join("\n\n")}
 
-${section("Only by name", ON_REQUEST)}
-
-*  It runs with --all, but not with --short alone.
-** A long check: --all runs its short form. Its full form runs by name, and in
-   the weekly workflow.
+* A long check: --short alone leaves it out, and --all runs its short form. Its
+  full form runs by name, and in the weekly workflow.
 
 Run '${TASK_NAME} NAME --help' to read more about a check.`;
 
 /** Describes a check. A script prints its first line and its options itself. */
 export function helpFor(name: string, check: Check): string {
   const paragraphs: string[] = [];
-  if (!check.hasOptions) paragraphs.push(`${TASK_NAME} ${name}: ${check.does}`);
+  const commands = commandsOf(check);
+  const hasScript = scriptOf(check) !== undefined;
+  if (!hasScript) paragraphs.push(`${TASK_NAME} ${name}: ${check.does}`);
   if (check.details) paragraphs.push(check.details);
-  if (check.coveredBy) {
+  const substitutes = commands.flatMap(({ coveredBy }) => coveredBy ?? []);
+  if (substitutes.length > 0) {
+    const part = substitutes.length < commands.length ? "a part of it" : "it";
     paragraphs.push(
-      `A plain .ci/run leaves it out, and relies on ${check.coveredBy}.`,
+      `A plain .ci/run leaves ${part} out, and relies on ${
+        substitutes.join("; ")
+      }.`,
     );
   }
-  if (check.full.startsWith("test ")) {
+  if (!hasScript && commands.some(runsTests)) {
     paragraphs.push(
       "--short runs the short form. Other options go to deno test, such as --filter TEXT.",
     );

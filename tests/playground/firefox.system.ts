@@ -1,4 +1,4 @@
-/** The playground's main paths in Firefox. `BROWSER=firefox deno task verify playground` runs all tests there. */
+/** The playground's main paths in Firefox. `BROWSER=firefox deno task verify browser` runs all tests there. */
 import { pathToFileURL } from "node:url";
 import { FAULT_KINDS } from "../../lib/testing/sim/mod.ts";
 import { encodeLink } from "../../lib/testing/sim/link.ts";

@@ -1,7 +1,7 @@
 /**
  * The projects that `gyre new` created at commit f8e3e4a1 work with this checkout.
  * A linked project gets it through `git pull`, and the others through a new copy,
- * as their READMEs describe. `deno task verify released-projects` runs this.
+ * as their READMEs describe. `deno task verify projects` runs this.
  */
 import { assertStringIncludes } from "@std/assert";
 import { join, posix, relative } from "node:path";

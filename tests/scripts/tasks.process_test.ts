@@ -4,12 +4,12 @@ import config from "../../deno.json" with { type: "json" };
 import template from "../../templates/deno/deno.json" with { type: "json" };
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
-import { CHECKS, ON_REQUEST } from "../harness/table.ts";
+import { scriptOf } from "../harness/command.ts";
+import { CHECKS } from "../harness/table.ts";
 import { test } from "../support/permissions.ts";
 import { everyNth } from "../support/form.ts";
 
 const tasks: Record<string, { command: string }> = config.tasks;
-const ROWS = { ...CHECKS, ...ON_REQUEST };
 
 Deno.test("deno task lists the main tasks first", () => {
   assertEquals(Object.keys(tasks).slice(0, 4), [
@@ -46,8 +46,8 @@ test("every task and check prints its usage with --help", async () => {
           return [name, command.split(" && ").at(-1)!.replace(/^deno /, "")];
         },
       ),
-    ..."coverage explore fuzz maelstrom mutants runs soak verdicts".split(" ")
-      .map((name) => [`verify ${name}`, ROWS[name]!.full]),
+    ..."coverage explore fuzz maelstrom simulation soak verdicts".split(" ")
+      .map((name) => [`verify ${name}`, scriptOf(CHECKS[name]!)!.full]),
   ];
   const chosen = [...everyNth(3, commands)];
   await Promise.all([chosen, chosen].map(async (queue) => { // two at a time

@@ -4,7 +4,7 @@ import { drawRuns } from "./main.ts";
 
 const folder = new URL("../../../docs/runs/", import.meta.url);
 
-test("runs: the drawings in docs/runs are up to date (update them with deno task verify runs)", async () => {
+test("runs: the drawings in docs/runs are up to date (update them with deno run -A tests/docs/pictures/main.ts)", async () => {
   const drawings = await drawRuns();
   const files = [...Deno.readDirSync(folder)].map(({ name }) => name);
   assertEquals(files.sort(), [...drawings.keys()].sort());

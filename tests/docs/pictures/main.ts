@@ -155,7 +155,7 @@ export async function drawRuns(): Promise<Map<string, string>> {
 
 if (import.meta.main) {
   const { values: { trace: name } } = readTask({
-    name: "deno task verify runs",
+    name: "deno run -A tests/docs/pictures/main.ts",
     does:
       "draws the runs in docs/nodes/workloads.md and docs/clusters/raft.md again",
     flags: {

@@ -25,7 +25,7 @@ function withPalette(png: Uint8Array, colours: number): Uint8Array {
 }
 
 const { values: { only } } = readTask({
-  name: "deno task verify picture",
+  name: "deno run -A tests/docs/pictures/screenshots.ts",
   does:
     "takes docs/reaper.png and docs/report.png again; needs Chromium, and Go for the report",
   flags: {

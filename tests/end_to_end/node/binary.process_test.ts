@@ -299,7 +299,7 @@ async function say(...args: string[]): Promise<string> {
 
 test("--help and --version print to stdout, also with other options", async () => {
   const version = await say("--version");
-  // A build adds its commit, which the checks `binary` and `package` compare.
+  // A build adds its commit, which the check `build` compares.
   assertEquals(
     version.replace(/ \(\w{12}(-dirty)?\)/, ""),
     `gyre ${config.version}\n`,

@@ -1,6 +1,6 @@
 /**
  * The npm package, installed into empty projects as an archive, a git URL and a
- * folder, and used in Node.js and Chromium. `deno task verify npm` runs it.
+ * folder, and used in Node.js and Chromium. `deno task verify packages` runs it.
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "node:path";

@@ -22,36 +22,56 @@ const ONLY_IN_FULL = [
 
 /** Each of these uses one core, or waits for downloads. Later stages need the two builds. */
 export const BASICS: Checks = {
-  "format": {
-    does: "the format of all files",
-    full: "fmt --check",
-    isPortable: true,
-  },
   "lint": {
-    does: "the lint rules, for code and doc comments",
-    full: "task lint",
-    isPortable: true,
+    does:
+      "the format of all files, and the lint rules for code and doc comments",
+    commands: [
+      {
+        full: "fmt --check",
+        isPortable: true,
+      },
+      {
+        full: "task lint",
+        isPortable: true,
+      },
+    ],
   },
   "types": {
     does: "the types of code and examples",
     full: "task check",
     isPortable: true,
   },
-  "binary": {
-    does: "deno task compile; it builds dist/gyre",
-    details: ORDINARY_SHELL,
-    full: tests("scripts/binary.system"),
-    isPortable: true,
+  "build": {
+    does:
+      "deno task compile and deno task npm; later checks use what they build",
+    details:
+      `It builds dist/gyre, the npm package and dist/node. ${ORDINARY_SHELL}`,
+    commands: [
+      {
+        full: tests("scripts/binary.system"),
+        isPortable: true,
+      },
+      {
+        full: tests("scripts/package.system"),
+      },
+    ],
   },
   "unit": {
-    does: "a plain deno test, which runs the core's tests",
+    does: "a plain deno test, and the other unit tests without permissions",
     details: ORDINARY_SHELL,
-    full: `${AS_TYPED} deno test`,
-    isPortable: true,
-  },
-  "package": {
-    does: "deno task npm; it builds the package, and dist/node",
-    full: tests("scripts/package.system"),
+    commands: [
+      {
+        full: `${AS_TYPED} deno test`,
+        isPortable: true,
+      },
+      {
+        full: `${AS_TYPED} deno test --no-check ./tests`,
+        // These format tables and verdicts, which must not read TERM.
+        short:
+          `${AS_TYPED} deno test --no-check tests/commands/shared/round/rows_test.ts tests/end_to_end/exercise/verdicts_test.ts`,
+        isPortable: true,
+      },
+    ],
   },
 };
 
@@ -72,20 +92,38 @@ export const TESTS: Checks = {
     env: { DENO_JOBS: "4" },
     isPortable: true,
   },
-  "tests-2.7": {
-    does: "the fast and the slow tests, with Deno 2.7",
-    // With a filter, the task includes the slow tests.
-    full: "task test --filter=/./",
-    short: tests(
-      "core/stdio/idle_test",
-      "core/stdio/stdio_test",
-      "tools/languages/probes.process_test",
-      "protocols/raft/file_journal.process_test",
-      "protocols/raft/journal_option.process_test",
-      "testing/unit/testing_test",
-    ),
-    deno: OLD_DENO,
-    env: { GYRE_FORM: "short" },
-    isPortable: true,
+  "deno-2.7": {
+    does: "the tests, the types and users' projects with Deno 2.7",
+    commands: [
+      {
+        // With a filter, the task includes the slow tests.
+        full: "task test --filter=/./",
+        short: tests(
+          "core/stdio/idle_test",
+          "core/stdio/stdio_test",
+          "tools/languages/probes.process_test",
+          "protocols/raft/file_journal.process_test",
+          "protocols/raft/journal_option.process_test",
+          "testing/unit/testing_test",
+        ),
+        deno: OLD_DENO,
+        env: { GYRE_FORM: "short" },
+        isPortable: true,
+      },
+      {
+        full: "task check",
+        short: "check main.ts lib/",
+        deno: OLD_DENO,
+        isPortable: true,
+        coveredBy: "the check types",
+      },
+      {
+        full: tests("end_to_end/projects.system"),
+        shortTests: ["first project", "embedded files"],
+        deno: OLD_DENO,
+        isPortable: true,
+        coveredBy: "the check projects",
+      },
+    ],
   },
 };

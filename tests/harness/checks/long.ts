@@ -9,25 +9,32 @@ const CORE_FILES = [
     .map((name) => `lib/core/rpc/${name}.ts`),
 ];
 const PLAIN_DENO_TEST = config.test.include.join(",");
+const PLANT_FAULTS = "run -A tests/harness/faults/main.ts";
+const PLANT_IN_CORE = [
+  PLANT_FAULTS,
+  ...CORE_FILES,
+  `--tests=${PLAIN_DENO_TEST}`,
+].join(" ");
 
 export const LONG: Checks = {
   "exercise": {
     does:
-      "whether gyre test or gyre leaks fails each mutant of four reapers in Python",
+      "whether gyre test or gyre leaks fails each wrong solution of the exercise",
     details:
-      "It changes one statement, comparison or duration at a time. A mutant that passes must be listed in tests/end_to_end/exercise/survivors.ts.",
-    full: tests("end_to_end/exercise/mutants.system"),
+      "It changes one statement, comparison or duration at a time in four reapers in Python. A mutant that passes must be listed in tests/end_to_end/exercise/survivors.ts. It also tests reapers in Go and Python that lose their last replies, or keep late ones.",
     isLong: true,
-    reuses: BINARY,
-    coveredBy: "tests/end_to_end/exercise/verdicts_test.ts",
-  },
-  "exercise-cases": {
-    does:
-      "reapers in Go and Python that lose their last replies, or keep late ones",
-    full: tests("end_to_end/exercise/cases.system"),
-    isLong: true,
-    reuses: BINARY,
-    coveredBy: "tests/tools/leaks/by_line/late_replies.process_test.ts",
+    commands: [
+      {
+        full: tests("end_to_end/exercise/mutants.system"),
+        reuses: BINARY,
+        coveredBy: "tests/end_to_end/exercise/verdicts_test.ts",
+      },
+      {
+        full: tests("end_to_end/exercise/cases.system"),
+        reuses: BINARY,
+        coveredBy: "tests/tools/leaks/by_line/late_replies.process_test.ts",
+      },
+    ],
   },
   "leaks": {
     does: "the verdicts of gyre leaks on leaking and correct nodes",
@@ -42,36 +49,47 @@ export const LONG: Checks = {
     coveredBy:
       "tests/tools/leaks/by_line/rule.process_test.ts, which replays its measurements",
   },
-  "mutants": {
-    does: "whether simulation finds faults planted in Raft",
-    details: "The faults are bugs that published implementations have had.",
-    ...script("-A tests/harness/mutants/main.ts", "--limit 1"),
-    isLong: true,
-    coveredBy: "the tests in tests/protocols/raft/",
-  },
-  "seeds": {
+  "simulation": {
     does:
-      "simulations of each workload in both versions of Deno, and leaks of generated nodes",
+      "that many seeds of each workload pass, and that they find bugs planted in Raft",
     details:
-      "To check that every rare event happens, and that each seed repeats exactly, run deno task sim --seeds 2000 --twice --sometimes.",
-    full: tests(
-      "testing/sim/seeds.system",
-      "end_to_end/generated_leaks.system",
-    ),
-    short: tests("testing/sim/seeds.system"),
+      "The faults are bugs that published implementations have had. Without options, it first simulates each workload in both versions of Deno, and looks for leaks in generated nodes. To check that every rare event happens, and that each seed repeats exactly, run deno task sim --seeds 2000 --twice --sometimes.",
     isLong: true,
-    coveredBy: "the tests in tests/testing/sim/",
+    commands: [
+      {
+        full: tests(
+          "testing/sim/seeds.system",
+          "end_to_end/generated_leaks.system",
+        ),
+        short: tests("testing/sim/seeds.system"),
+        coveredBy: "the tests in tests/testing/sim/",
+      },
+      {
+        ...script("-A tests/harness/mutants/main.ts", "--limit 1"),
+        coveredBy: "the tests in tests/protocols/raft/",
+      },
+    ],
   },
   "bugs": {
-    does: "whether gyre sim --bin finds and shrinks learners' bugs",
+    does:
+      "whether gyre sim --bin finds and shrinks learners' bugs, and quotes their lines",
     details:
-      "The bugs are in tests/fixtures/bugs/. Their corrected versions must pass.",
-    ...script(
-      "-A tests/tools/search/find_bugs.ts",
-      "--only retry-gives-up,first-write-races --seeds 10",
-    ),
+      "The bugs are in tests/fixtures/bugs/. Their corrected versions must pass. Without options, it also tests mutants in Python and Go: the output must quote the changed line for nine in ten that fail. deno task bench quotes prints the percentages, and the mutants whose line wasn't quoted.",
     isLong: true,
-    coveredBy: "tests/tools/search/programs/sim_programs.process_test.ts",
+    commands: [
+      {
+        ...script(
+          "-A tests/tools/search/find_bugs.ts",
+          "--only retry-gives-up,first-write-races --seeds 10",
+        ),
+        coveredBy: "tests/tools/search/programs/sim_programs.process_test.ts",
+      },
+      {
+        full: tests("end_to_end/mutants/quotes.system"),
+        reuses: BINARY,
+        coveredBy: "the gallery's Bug comments",
+      },
+    ],
   },
   "elections": {
     does: "whether gyre sim finds the mistakes in two Rafts in Python",
@@ -85,29 +103,16 @@ export const LONG: Checks = {
     reuses: BINARY,
     coveredBy: "tests/tools/search/programs/election_runs.process_test.ts",
   },
-  "quotes": {
-    does:
-      "whether a failure quotes the changed line of mutants in Python and Go",
+  "faults": {
+    does: "whether the tests notice small faults that it plants in lib/",
     details:
-      "The output must quote that line for nine in ten failing mutants. deno task bench quotes prints the percentages, and the mutants whose line wasn't quoted.",
-    full: tests("end_to_end/mutants/quotes.system"),
-    isLong: true,
-    reuses: BINARY,
-    coveredBy: "the gallery's Bug comments",
-  },
-  "core-mutants": {
-    does:
-      "whether a plain deno test catches each fault in the reaper, its table and its heap",
-    details:
-      `core-mutants runs that command with the tests of a plain deno test, for the reaper, its table and its heap: ${
+      `Without options, it checks that a plain deno test catches each fault in the reaper, its table and its heap: ${
         CORE_FILES.join(", ")
       }.`,
-    ...script(
-      `-A tests/harness/faults/main.ts ${
-        CORE_FILES.join(" ")
-      } --tests=${PLAIN_DENO_TEST}`,
-      "--file heap --only firstDeadline: --nearest",
-    ),
+    script: PLANT_FAULTS,
+    full: PLANT_IN_CORE,
+    short: `${PLANT_IN_CORE} --file heap --only firstDeadline: --nearest`,
+    env: { GYRE_FORM: "short" },
     isLong: true,
     coveredBy: "tests/harness/faults/faults.slow.ts",
   },

@@ -1,6 +1,5 @@
 /** The checks of the binary, the npm package and users' projects, and of other runtimes. */
-import { OLD_DENO } from "../../support/npm_program.ts";
-import { AS_TYPED, BINARY, type Checks, PACKAGE, tests } from "../check.ts";
+import { BINARY, type Checks, PACKAGE, tests } from "../check.ts";
 
 const END_TO_END = [
   "end_to_end/node/binary.process_test",
@@ -21,87 +20,104 @@ const MAIN_CASES = [
 ];
 
 export const PACKAGES: Checks = {
-  "npm": {
-    does: "the npm package in Node.js and Chromium, and all commands",
-    full: tests("end_to_end/npm/package.system"),
-    shortTests: [
-      "the package has",
-      "Node.js: ",
-      "Chromium: ",
-      "strictest",
-      "(npm|binary): gyre test stores",
-      "(npm|binary): -w loads",
-      "embedded files",
+  "packages": {
+    does:
+      "what a release publishes: the npm package, the binaries' archives, and the JSR package; after build",
+    commands: [
+      {
+        full: tests("end_to_end/npm/package.system"),
+        shortTests: [
+          "the package has",
+          "Node.js: ",
+          "Chromium: ",
+          "strictest",
+          "(npm|binary): gyre test stores",
+          "(npm|binary): -w loads",
+          "embedded files",
+        ],
+        reuses: { ...BINARY, ...PACKAGE },
+      },
+      {
+        full: tests("scripts/release.system"),
+        // The command above runs the binary's commands.
+        shortTests: ["a build ", "is compressed", "the trial fails"],
+      },
+      {
+        full: "publish --dry-run --no-check --allow-dirty",
+      },
     ],
-    reuses: { ...BINARY, ...PACKAGE },
   },
-  "card": {
-    does: "Deno's and the README's commands in a fresh copy; after binary",
-    full: tests("end_to_end/card.system"),
+  "first-steps": {
+    does:
+      "the README's commands in a fresh copy, and a learner's first steps; after build",
+    details:
+      "The full form also installs Gyre for Deno and for Node.js, runs its commands on nodes in Go, Python and JavaScript, and watches learners' mistakes in Go and Rust on a small terminal.",
+    commands: [
+      {
+        full: tests("end_to_end/card.system"),
+      },
+      {
+        full: tests(
+          "end_to_end/smoke/deno.system",
+          "end_to_end/smoke/node.system",
+        ),
+        shortTests: [
+          "it installs",
+          "Deno: test and sim .* Python",
+          "Node.js: a wrong reply",
+          "test all",
+          "wrapper",
+          "no process is left",
+        ],
+        reuses: PACKAGE,
+        isPortable: true,
+        coveredBy: "the checks packages and guide",
+      },
+      {
+        full: tests("commands/test/watch/watch.system"),
+        coveredBy: "the other tests in tests/commands/test/watch/",
+      },
+    ],
   },
   "projects": {
-    does: "types, tests and binaries of projects that use Gyre",
-    full: tests("end_to_end/projects.system", "end_to_end/npm_script.system"),
-    shortTests: ["loosest", "strictest", "binary", "npm test "],
-    isPortable: true,
+    does:
+      "types, tests and binaries of projects that use Gyre, also those of the last release",
+    commands: [
+      {
+        full: tests(
+          "end_to_end/projects.system",
+          "end_to_end/npm_script.system",
+        ),
+        shortTests: ["loosest", "strictest", "binary", "npm test "],
+        isPortable: true,
+      },
+      {
+        full: tests("released/projects.system"),
+      },
+    ],
   },
-  "projects-2.7": {
-    does: "the same with Deno 2.7",
-    full: tests("end_to_end/projects.system"),
-    shortTests: ["first project", "embedded files"],
-    deno: OLD_DENO,
-    isPortable: true,
-    coveredBy: "the checks projects and tests-2.7",
-  },
-  "released-projects": {
-    does: "the projects that the last release's gyre new has created",
-    full: tests("released/projects.system"),
-  },
-  "release": {
-    does: "a release's archives, and its trial of dist/gyre; after binary",
-    full: tests("scripts/release.system"),
-    // The check npm runs the binary's commands.
-    shortTests: ["a build ", "is compressed", "the trial fails"],
-  },
-  "types-2.7": {
-    does: "the types, with Deno 2.7",
-    full: "task check",
-    short: "check main.ts lib/",
-    deno: OLD_DENO,
-    isPortable: true,
-    coveredBy: "the checks types and tests-2.7",
-  },
-  "no-permissions": {
-    does: "the other unit tests, on a terminal and without permissions",
-    full: `${AS_TYPED} deno test --no-check ./tests`,
-    // These format tables and verdicts, which must not read TERM.
-    short:
-      `${AS_TYPED} deno test --no-check tests/commands/shared/round/rows_test.ts tests/end_to_end/exercise/verdicts_test.ts`,
-    isPortable: true,
-  },
-  "in-binary": {
-    does: "the end-to-end tests with dist/gyre; after binary",
+  "runtimes": {
+    does:
+      "the node's end-to-end tests with dist/gyre, Node.js and Bun; after build",
     details:
       "These tests run main.ts in Deno, unless GYRE_BIN names a binary, or GYRE_NODE another runtime.",
-    full: tests(...END_TO_END, "docs/docs.process_test"),
-    shortTests: MAIN_CASES,
-    env: BINARY,
-    isPortable: true,
-  },
-  "in-node": {
-    does: "the end-to-end tests in Node.js; after package",
-    full: tests(...END_TO_END, ...STREAMS),
-    shortTests: MAIN_CASES,
-    node: "node@26",
-  },
-  "in-bun": {
-    does: "the same in Bun",
-    full: tests(...END_TO_END),
-    shortTests: MAIN_CASES,
-    node: "bun@1.5.0",
-  },
-  "publish": {
-    does: "a dry run of publishing to JSR",
-    full: "publish --dry-run --no-check --allow-dirty",
+    commands: [
+      {
+        full: tests(...END_TO_END, "docs/docs.process_test"),
+        shortTests: MAIN_CASES,
+        env: BINARY,
+        isPortable: true,
+      },
+      {
+        full: tests(...END_TO_END, ...STREAMS),
+        shortTests: MAIN_CASES,
+        node: "node@26",
+      },
+      {
+        full: tests(...END_TO_END),
+        shortTests: MAIN_CASES,
+        node: "bun@1.5.0",
+      },
+    ],
   },
 };

@@ -1,27 +1,36 @@
 /** The checks of Gyre's tools with compilers, interpreters and browsers. */
-import { BINARY, type Checks, PACKAGE, tests } from "../check.ts";
+import { BINARY, type Checks, tests } from "../check.ts";
 
 /**
  * Each of these keeps all cores busy. Side by side, they make Gyre exceed its
  * limits in real time, such as that for the experiments on a thread switch.
  */
 export const EACH_LANGUAGE: Checks = {
-  "lines": {
+  "source-lines": {
     does:
       "the source lines behind failures, in each language; needs their compilers",
-    full: tests(
-      "tools/source_lines/*.system",
-      "tools/languages/javascript/counts.system",
-    ),
-    // One case for each observer. The gallery and the fast tests have the rules that use their findings.
-    shortTests: [
-      "(Python|JavaScript|Rust): each message has its true line",
-      "Go: each message has its true line.*GYRE_NATIVE=on",
-      "only forgotten Unlocks .* build observed",
+    commands: [
+      {
+        full: tests(
+          "tools/source_lines/*.system",
+          "tools/languages/javascript/counts.system",
+        ),
+        // One case for each observer. The gallery and the fast tests have the rules that use their findings.
+        shortTests: [
+          "(Python|JavaScript|Rust): each message has its true line",
+          "Go: each message has its true line.*GYRE_NATIVE=on",
+          "only forgotten Unlocks .* build observed",
+        ],
+        reuses: BINARY,
+      },
+      // Its last tests need a quiet machine.
+      {
+        full: tests("gallery/real_time.system"),
+        reuses: BINARY,
+      },
     ],
-    reuses: BINARY,
   },
-  "virtual": {
+  "virtual-time": {
     does:
       "programs in many languages, mostly in virtual time; needs their compilers",
     full: tests(
@@ -31,8 +40,7 @@ export const EACH_LANGUAGE: Checks = {
       "tools/leaks/*.system",
       "tools/process/**/*.system",
       "tools/search/*.system",
-      "tools/search/programs/overtaken.system",
-      "tools/search/programs/threads.system",
+      "tools/search/programs/*.system",
       "tools/search/real_time/*.system",
     ),
     short: tests(
@@ -46,15 +54,9 @@ export const EACH_LANGUAGE: Checks = {
       "tools/leaks/python_probe.system",
       "tools/leaks/unusual.system",
       "tools/search/programs/python_races.system",
+      "tools/search/programs/seeds_alone.system",
     ),
     reuses: BINARY,
-  },
-  "python-races": {
-    does: "whether gyre sim names the line of each kind of race in Python",
-    full: tests("tools/search/programs/python_races.system"),
-    reuses: BINARY,
-    coveredBy:
-      "the short form of the check virtual, which has one of the races",
   },
 };
 
@@ -84,24 +86,20 @@ export const PROGRAMS: Checks = {
     ),
     reuses: BINARY,
   },
-  "seeds-alone": {
-    does:
-      "that a seed plays the same run in a search and alone; needs Go, Python and Node.js",
-    full: tests("tools/search/programs/seeds_alone.system"),
-    reuses: BINARY,
-  },
-  "languages": {
+  "lint-languages": {
     does: "format, lint and types of the Python, Go, Rust and Java in lib/",
     details:
       "It needs Python's venv, Go, rustfmt, Clippy, JDK 17 or later, and Maven. It installs the other tools in dist/linters/.",
     full: tests("repository/embedded.system"),
   },
-  "playground": {
-    does: "the playground in Chromium and Firefox",
+  "browser": {
+    does:
+      "the playground, the reports and the static site, in Chromium and Firefox",
     details:
-      "Afterwards, look at its pictures, which playground/README.md lists.",
+      "Afterwards, look at the pictures, which playground/README.md lists.",
     full: tests(
       "playground/groups/*",
+      "playground/site.system",
       "playground/firefox.system",
       "tools/report/pages/player.system",
       "tools/report/pages/report_page.system",
@@ -131,33 +129,5 @@ export const PROGRAMS: Checks = {
     details:
       "It applies the changes of docs/guide.md to examples/broadcast/, runs the guide's commands, and compares their output.",
     full: tests("docs/guide.system", "docs/exercises.system"),
-  },
-  "smoke": {
-    does: "a learner's steps on this system; needs Go, Python and Node.js",
-    details:
-      "It installs Gyre for Deno and for Node.js, and runs its commands on nodes in Go, Python and JavaScript.",
-    full: tests("end_to_end/smoke/deno.system", "end_to_end/smoke/node.system"),
-    shortTests: [
-      "it installs",
-      "Deno: test and sim .* Python",
-      "Node.js: a wrong reply",
-      "test all",
-      "wrapper",
-      "no process is left",
-    ],
-    reuses: PACKAGE,
-    isPortable: true,
-    coveredBy: "the checks card, npm and guide",
-  },
-  "watch": {
-    does: "a watch on a small terminal, with learners' mistakes in Go and Rust",
-    full: tests("commands/test/watch/watch.system"),
-    coveredBy: "the other tests in tests/commands/test/watch/",
-  },
-  "site": {
-    does:
-      "the static site: its links, titles and colours, and its width on a phone",
-    full: tests("playground/site.system"),
-    coveredBy: "tests/docs/links.process_test.ts",
   },
 };

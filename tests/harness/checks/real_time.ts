@@ -24,45 +24,47 @@ export const REAL_TIME: Checks = {
     reuses: BINARY,
   },
   "soak": {
-    does: "memory and counters after millions of RPCs",
-    ...script("-A tests/end_to_end/node/soak.ts", "--rpcs 1000000"),
-    isLong: true,
-    reuses: BINARY,
-    coveredBy: "the fast tests that the table of RPCs releases its callbacks",
-  },
-  "figures": {
-    does: "deno task bench check, which fails only on counts",
-    full: "task bench check",
-    coveredBy: "tests/scripts/bench.process_test.ts",
-  },
-  // Its last tests need a quiet machine, so only short checks that mostly wait follow.
-  "real-time-lines": {
-    does: "whether the gallery's nodes get their lines without the tracer",
-    full: tests("gallery/real_time.system"),
-    reuses: BINARY,
-  },
-  "programs": {
-    does: "gyre test's verdicts on programs in Python against Maelstrom's",
+    does:
+      "memory and counters after millions of RPCs, and the counts in the benchmarks",
     details:
-      `The exit codes are in tests/fixtures/verdicts/programs.json. Without Maelstrom, it checks gyre test against them. With it, it checks the exit codes themselves. ${WITH_MAELSTROM}`,
-    full: tests("tools/runner/programs.system"),
-    coveredBy: "tests/tools/runner/program.slow.ts",
-  },
-  "callbacks": {
-    does: "gyre test -w callbacks with right and wrong solutions in Python",
-    full: tests("end_to_end/exercise/real_time.system"),
-    coveredBy: "tests/end_to_end/exercise/verdicts_test.ts, and the check card",
+      "Without options, it also runs deno task bench check, which fails only on counts.",
+    isLong: true,
+    commands: [
+      {
+        ...script("-A tests/end_to_end/node/soak.ts", "--rpcs 1000000"),
+        reuses: BINARY,
+        coveredBy:
+          "the fast tests that the table of RPCs releases its callbacks",
+      },
+      {
+        full: "task bench check",
+        coveredBy: "tests/scripts/bench.process_test.ts",
+      },
+    ],
   },
   "verdicts": {
-    does: "gyre test's verdicts against Maelstrom's",
+    does:
+      "gyre test's verdicts in real time: against Maelstrom's, and on solutions of the exercise",
     details:
-      "To add a node, extend its workload's file in tests/fixtures/verdicts/; deno run tests/fixtures/verdicts/main.ts echo/extra-field runs one. Record its verdict with deno task verify maelstrom --verdicts. If the simulator is stricter, give the reason as stricter in table.json.",
-    ...script(
-      "-A tests/tools/runner/verdicts.ts",
-      "echo/correct echo/wrong-value",
-    ),
+      `To add a node, extend its workload's file in tests/fixtures/verdicts/; deno run tests/fixtures/verdicts/main.ts echo/extra-field runs one. Record its verdict with deno task verify maelstrom --verdicts. If the simulator is stricter, give the reason as stricter in table.json. Without options, it also tests solutions of the exercise, and compares the exit codes of programs in Python with tests/fixtures/verdicts/programs.json. With Maelstrom, it checks that file instead. ${WITH_MAELSTROM}`,
     isLong: true,
-    coveredBy: "tests/tools/runner/program.slow.ts",
+    commands: [
+      {
+        ...script(
+          "-A tests/tools/runner/verdicts.ts",
+          "echo/correct echo/wrong-value",
+        ),
+        coveredBy: "tests/tools/runner/program.slow.ts",
+      },
+      {
+        full: tests("tools/runner/programs.system"),
+        coveredBy: "tests/tools/runner/program.slow.ts",
+      },
+      {
+        full: tests("end_to_end/exercise/real_time.system"),
+        coveredBy: "tests/end_to_end/exercise/verdicts_test.ts",
+      },
+    ],
   },
   "maelstrom": {
     does: "the workloads with a real Maelstrom",

@@ -11,7 +11,7 @@ const SEEDS = 2000;
 const SEEDS_WITHOUT = 20;
 
 const TASK = {
-  name: "deno task verify mutants",
+  name: "deno task verify simulation",
   does:
     "plants faults in Raft, one at a time, and simulates lin-kv until a check fails",
   flags: {

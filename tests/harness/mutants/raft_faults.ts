@@ -1,6 +1,6 @@
 /**
  * Faults of Raft implementations, planted by replacing public methods. Each must
- * be found by simulation: `deno task verify mutants`.
+ * be found by simulation: `deno task verify simulation`.
  */
 import { ErrorCode, RpcError } from "../../../lib/util/errors.ts";
 import { Node } from "../../../lib/core/node/node.ts";

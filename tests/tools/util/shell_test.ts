@@ -1,4 +1,4 @@
-/** The quotes in printed commands. `deno task verify smoke` gives such commands to real shells. */
+/** The quotes in printed commands. `deno task verify first-steps` gives such commands to real shells. */
 import { assertEquals } from "@std/assert";
 import { quotedForWindows } from "../../../lib/tools/util/shell.ts";
 

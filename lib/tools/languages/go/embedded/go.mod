@@ -1,4 +1,4 @@
-// This module is only for editors, and for `deno task verify languages`.
+// This module is only for editors, and for `deno task verify lint-languages`.
 module embedded
 
 go 1.21

@@ -1,21 +1,21 @@
-/** Runs one check among many, and prints its output when it ends. */
+/** Runs one command among many, and prints its output when it ends. */
 import { existsSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
-import { commandOf, type Form } from "./command.ts";
+import { type Form, invocationOf } from "./command.ts";
 import { type Result, resultOf } from "./result.ts";
-import type { Check } from "./check.ts";
+import type { Command } from "./check.ts";
 
-/** A check that hangs is ended after this time. Deno has then said which tests still run. */
+/** A command that hangs is ended after this time. Deno has then said which tests still run. */
 const LIMIT_MINUTES = { short: 20, full: 40 };
 
-export async function runCheck(
+export async function runCommand(
   name: string,
-  check: Check,
+  command: Command,
   form: Form,
   cwd: string,
 ): Promise<Result> {
   const startMs = performance.now();
-  const { isSuccess, output: coloured } = await execute(check, form, cwd)
+  const { isSuccess, output: coloured } = await execute(command, form, cwd)
     .catch((error) => ({ isSuccess: false, output: String(error) }));
   const output = stripVTControlCharacters(coloured);
   const result = resultOf(name, isSuccess, output);
@@ -31,12 +31,12 @@ export async function runCheck(
 }
 
 async function execute(
-  check: Check,
+  command: Command,
   form: Form,
   cwd: string,
 ): Promise<{ isSuccess: boolean; output: string }> {
-  const { file, args, env } = await commandOf(check, form);
-  const builds = Object.entries(check.reuses ?? {}).filter(([, path]) =>
+  const { file, args, env } = await invocationOf(command, form);
+  const builds = Object.entries(command.reuses ?? {}).filter(([, path]) =>
     existsSync(path)
   );
   // Not node:child_process, which would give another Deno all permissions.
