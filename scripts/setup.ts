@@ -37,6 +37,15 @@ const jsr = new URL(
   (Deno.env.get("JSR_URL") || "https://jsr.io").replace(/\/*$/, "/"),
 );
 
+/**
+ * Deno's names for the registry's folder in `vendor/`, such as `jsr.io/`. Its versions
+ * differ in how they write a port: `http_localhost_port_80/` or `http_localhost_80/`.
+ */
+const registryFolders = new Set(["_port_", "_"].map((colon) => {
+  const scheme = jsr.protocol === "https:" ? "" : "http_";
+  return scheme + jsr.host.replace(":", colon) + jsr.pathname;
+}));
+
 /** The exports that Gyre uses of each package, and their stand-ins. */
 const STANDINS = {
   "@std/streams": {
@@ -89,12 +98,9 @@ async function install(): Promise<void> {
 }
 
 /** Lays out one stand-in in `vendor/` as JSR would: metadata, then sources. */
-function layOut(name: Name): void {
+function layOut(folder: string, name: Name): void {
   const version = versionOf(name);
-  // Deno's own name for the registry's folder: `jsr.io/`, `http_127.0.0.1_80/`.
-  const scheme = jsr.protocol === "https:" ? "" : "http_";
-  const host = scheme + jsr.host.replace(":", "_") + jsr.pathname;
-  const dir = new URL(`${host}${name}/`, vendor);
+  const dir = new URL(`${folder}${name}/`, vendor);
   Deno.mkdirSync(new URL(`${version}/`, dir), { recursive: true });
   const manifest: Record<string, { size: number; checksum: string }> = {};
   const exports: Record<string, string> = {};
@@ -146,7 +152,7 @@ function installed(): string | undefined {
 }
 
 const fromJsr = `JSR ${jsr} ${names.map((name) => config.imports[name])}`;
-const standins = `stand-ins ${jsr} ${
+const standins = `stand-ins ${[...registryFolders]} ${
   names.flatMap((name) => [
     config.imports[name],
     ...Object.values(STANDINS[name]).map((file) =>
@@ -165,7 +171,11 @@ if (installed() !== fromJsr && !keepsStandins) {
   } catch (error) {
     const wasSlow = performance.now() - startedAt > SLOW_MS;
     if (installed() !== standins) {
-      await refill(standins, () => names.forEach(layOut));
+      await refill(standins, () => {
+        for (const folder of registryFolders) {
+          for (const name of names) layOut(folder, name);
+        }
+      });
       console.error(
         `setup: ${names.join(" and ")} can't be had from ${jsr} (${
           reason(error as Error)
