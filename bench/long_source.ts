@@ -10,7 +10,7 @@ import { ExcerptRenderer } from "../lib/tools/report/pages/excerpt_renderer.ts";
 import { sourceRows } from "../lib/tools/report/story/source_rows.ts";
 import { BRIEF } from "../lib/tools/report/story/style.ts";
 import { readSources } from "../lib/tools/source/own_source.ts";
-import { findBlocksThatNeverRan } from "../lib/tools/source_lines/never_ran.ts";
+import { findUnusedReaperBlocks } from "../lib/tools/source_lines/never_ran.ts";
 import { ProgramText } from "../lib/tools/source_lines/program_text.ts";
 import { RunCounts } from "../lib/tools/source_lines/run_counts.ts";
 import { openSourceFiles } from "../lib/tools/source_lines/source_files.ts";
@@ -82,7 +82,7 @@ async function layOut(file: string, lastLine: number): Promise<void> {
   const report = { runtime: "", stacks: [], writes: [], counts };
   const run = { processes: [{ node: "n0", report }] };
   findTasks(text, new RunCounts(run, sources));
-  findBlocksThatNeverRan(run, "reaper", sources);
+  findUnusedReaperBlocks(run, sources);
   const places: SourceMark[] = [
     { file, line: lastLine, kind: "sent", tone: "blamed", label: "Sent here" },
   ];

@@ -27,11 +27,10 @@ import {
   observe,
   repeat,
   repeatInRealTime,
-  wantsUnusedCode,
 } from "./repeat.ts";
 import { findSharedLinePrinter } from "./shared_line.ts";
 import { openSourceFiles } from "./source_files.ts";
-import { withUnusedCode } from "./unused_code.ts";
+import { withUnusedReaper } from "./unused_reaper.ts";
 
 /**
  * The way to repeat a run. All but the first use virtual time: with the same
@@ -80,7 +79,7 @@ async function findLinesIn(
   const { first } = failed;
   const files = openSourceFiles();
   const [rejection] = first.result.rejections;
-  const { isFlood, isSlow } = first.symptoms;
+  const { isFlood, isSlow, keepsCallback, waitsForLock } = first.symptoms;
   if (rejection?.sharedLine && !isFlood && !isSlow) {
     // Threads rarely collide twice, so this repeat need not fail.
     const run = await observeIn(way, failed, signal);
@@ -89,8 +88,9 @@ async function findLinesIn(
   }
   const run = await repeatIn(way, failed, signal);
   const places = findPlaces(run, files);
-  const completed = wantsUnusedCode(failed)
-    ? withUnusedCode(places, failed, run, files)
+  // A node that waits for a lock is explained by that lock, and not by its reaper.
+  const completed = keepsCallback && !waitsForLock
+    ? withUnusedReaper(places, failed, run, files)
     : places;
   return inFailedRun(first, run, completed);
 }

@@ -1,7 +1,6 @@
 /**
- * Finds the blocks of the user's code that ran in no node. It looks either in
- * the functions of a failure, or in a reaper: code that should remove the
- * callbacks of RPCs that timed out.
+ * Finds the blocks of a reaper that ran in no node. A reaper is the user's code
+ * that should remove the callbacks of RPCs that timed out.
  */
 import { groupBy } from "../../util/group_by.ts";
 import type { Block } from "../diagnosis/analysis/source_lines.ts";
@@ -19,32 +18,24 @@ const REAPING = /\b(del|delete|pop|remove|retain|(reap|sweep|expir)\w*)\b/i;
 const INNER_WORD_BOUNDARY = /(?<=[a-z])(?=[A-Z])|[_-]/g;
 
 /**
- * Returns the blocks with essential lines that never ran, or `undefined` unless
- * all processes have counted their lines.
- *
- * @param within The functions to look in, or "reaper" for any code that seems to remove callbacks.
+ * Returns the blocks that seem to remove callbacks and never ran, or `undefined`
+ * unless all processes have counted their lines.
  */
-export function findBlocksThatNeverRan(
+export function findUnusedReaperBlocks(
   { processes }: Pick<ObservedRun, "processes">,
-  within: readonly Block[] | "reaper",
   sources: SourceFiles,
 ): Block[] | undefined {
   const hasAllCounts = processes.length > 0 &&
     processes.every(({ report }) => report?.counts);
   if (!hasAllCounts) return undefined;
   const counts = processes.flatMap(({ report }) => report?.counts ?? []);
-  const blocks = [...groupBy(counts, ({ file }) => file)]
+  return [...groupBy(counts, ({ file }) => file)]
     .flatMap(([file, group]) =>
       findMissedBlocks(file, sources(file).functions.outline, group)
     )
-    .filter((block) => listEssentialLines(block, sources).length > 0);
-  if (within === "reaper") {
-    return blocks.filter((block) => seemsToReap(block, sources))
-      .slice(0, MAX_REAPER_BLOCKS);
-  }
-  return blocks.filter((block) =>
-    within.some((outer) => startsInside(block, outer))
-  );
+    .filter((block) => listEssentialLines(block, sources).length > 0)
+    .filter((block) => seemsToReap(block, sources))
+    .slice(0, MAX_REAPER_BLOCKS);
 }
 
 /**
@@ -111,8 +102,4 @@ function seemsToReap(block: Block, sources: SourceFiles): boolean {
   return [opener, ...listEssentialLines(block, sources)].some((line) =>
     REAPING.test(outline.text(line).replace(INNER_WORD_BOUNDARY, " "))
   );
-}
-
-function startsInside({ file, line }: Block, outer: Block): boolean {
-  return file === outer.file && outer.line <= line && line <= outer.lastLine;
 }

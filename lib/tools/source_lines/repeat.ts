@@ -214,22 +214,6 @@ export function examineRepeat(
 }
 
 /**
- * Whether to look for code that never ran. Such code is usually innocent, so
- * only `--verbose` asks for it. The exception is a callback that was never
- * removed, because the code that should remove it may never have run. A node
- * that waits for a lock is explained by that lock instead.
- */
-export function wantsUnusedCode(
-  { first, ended }: Pick<FailedRun, "ended" | "first">,
-): boolean {
-  const { keepsCallback, isOmission, waitsForLock } = first.symptoms;
-  if (waitsForLock) return false;
-  if (keepsCallback) return true;
-  const mayLackStep = isOmission || hadFlood(first);
-  return Boolean(ended.invocation.isVerbose && mayLackStep);
-}
-
-/**
  * Whether a repeat is as conclusive as the failed run: if the failed run proves
  * a cause, the repeat must prove one too.
  */

@@ -18,5 +18,5 @@ node.on("read", async () => {
   return { value };
 });
 
-// The JSON of a failure with code that never ran:
+// The JSON of a failure with counted lines:
 // $ gyre test 4 --time-limit 0.5 --latency 10 --json

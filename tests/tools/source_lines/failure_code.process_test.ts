@@ -9,7 +9,7 @@ import type { Repeat } from "../../../lib/tools/source_lines/failed_repeat.ts";
 import { findPlaces } from "../../../lib/tools/source_lines/places.ts";
 import type { FailedRun } from "../../../lib/tools/source_lines/repeat.ts";
 import { openSourceFiles } from "../../../lib/tools/source_lines/source_files.ts";
-import { withUnusedCode } from "../../../lib/tools/source_lines/unused_code.ts";
+import { withUnusedReaper } from "../../../lib/tools/source_lines/unused_reaper.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
 import {
   BROADCAST,
@@ -213,10 +213,10 @@ test("lines: without a repeat that fails alike, there is a reason and no error",
   );
 });
 
-test("lines: the blocks that never ran need counts", async () => {
+test("lines: a reaper's blocks that never ran need counts", async () => {
   const { file, stackOf, count } = program(
     GOSSIP.replace("if values:", "$& # @read")
-      .replace("return values", "$& # @never")
+      .replace("return values", "values.pop() # @never")
       .replace("send(peer, known)", "$& # @never"),
   );
   const run = await observe(BROADCAST, ignoresPeers, stackOf);
@@ -225,7 +225,7 @@ test("lines: the blocks that never ran need counts", async () => {
   const failed = { options: { bin } } as unknown as FailedRun;
   const unused = () => {
     const files = openSourceFiles();
-    const { lines } = withUnusedCode(
+    const { lines } = withUnusedReaper(
       findPlaces(run, files),
       failed,
       run,
@@ -236,7 +236,7 @@ test("lines: the blocks that never ran need counts", async () => {
   assertEquals(unused(), [[], undefined]);
   count(run);
   assertEquals(unused(), [
-    [{ file, line: 7, lastLine: 7, code: "return values" }],
+    [{ file, line: 7, lastLine: 7, code: "values.pop()" }],
     undefined,
   ]);
 });

@@ -4,6 +4,7 @@ import { doesNotMatch, match } from "node:assert/strict";
 import { byForm } from "../../support/form.ts";
 import { Project } from "../../support/source_project.ts";
 import {
+  assertNeverRan,
   assertTrueSenders,
   linesOf,
   LOSSY,
@@ -16,10 +17,10 @@ const FILES = { "main.go": SOURCE };
 const ignore = byForm(true, false);
 
 function assertLostValue(project: Project) {
-  const { sent: [lost], neverRan, lack } = linesOf(project);
+  const { sent: [lost], lack } = linesOf(project);
   assertEquals([lost?.role, lack], ["lost", undefined]);
   assert(marked(SOURCE, "forward").includes(lost!.stack[0]!.line!));
-  assertEquals(neverRan.map(({ line }) => line), marked(SOURCE, "never"));
+  assertNeverRan(project, SOURCE);
 }
 
 for (const GYRE_NATIVE of ["on", "off"]) {
@@ -31,7 +32,7 @@ for (const GYRE_NATIVE of ["on", "off"]) {
     assertEquals(code, 1);
     match(
       stdout,
-      /\| +forward\(.*← Never ran\n[^]*← lost[^]*\nCause: [^]*\nDetails/,
+      /0× .*\| +forward\(.*\n[^]*← lost[^]*\nCause: [^]*\nDetails/,
     );
     assertLostValue(project);
     // The node sends the time, which differs in the build that counts lines.
@@ -93,7 +94,6 @@ for (
     doesNotMatch(stdout, /changed/);
     // Watching an unchanged program doesn't change its run.
     assertEquals(linesOf(project).fromOtherRun, undefined);
-    match(stdout, /never ran: for that, --bin must name the source/);
   });
 }
 

@@ -8,9 +8,7 @@ import {
 import type { Repeat } from "../../../lib/tools/source_lines/failed_repeat.ts";
 import {
   chooseObservations,
-  type FailedRun,
   NoLines,
-  wantsUnusedCode,
 } from "../../../lib/tools/source_lines/repeat.ts";
 import {
   BROADCAST,
@@ -99,25 +97,6 @@ Deno.test("repeat: if it loses the proof of a cause, only a forgotten lock is ke
     carry(first, { ...other, notes: first.notes }, { sent: [SEND] }).lines
       .fromOtherRun,
     "all",
-  );
-});
-
-Deno.test("repeat: unused code is wanted after a kept callback, or after an omission with --verbose", () => {
-  const wants = (symptoms: object, isVerbose: boolean) =>
-    wantsUnusedCode(
-      {
-        first: { symptoms },
-        ended: { invocation: { isVerbose } },
-      } as FailedRun,
-    );
-  assertEquals(wants({ keepsCallback: true }, false), true);
-  assertEquals(
-    wants({ keepsCallback: true, waitsForLock: true }, false),
-    false,
-  );
-  assertEquals(
-    [true, false].map((isVerbose) => wants({ isOmission: true }, isVerbose)),
-    [true, false],
   );
 });
 

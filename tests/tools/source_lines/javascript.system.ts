@@ -5,6 +5,7 @@ import { byForm } from "../../support/form.ts";
 import { npmProgram, OLD_DENO } from "../../support/npm_program.ts";
 import { Project } from "../../support/source_project.ts";
 import {
+  assertNeverRan,
   assertTrueSenders,
   linesOf,
   LOSSY,
@@ -68,11 +69,6 @@ async function projectFor(command: string, setUp = ""): Promise<Project> {
   return project;
 }
 
-function assertNeverRan(project: Project, source: string, output: string) {
-  const lines = linesOf(project).neverRan.map(({ line }) => line);
-  assertEquals(lines, marked(source, "never"), output);
-}
-
 const USUAL = ["node node.cjs", "deno run node.ts"];
 const COMMANDS: [command: string, setUp?: string][] = [
   ["node node.cjs"],
@@ -95,8 +91,8 @@ for (const [command, setUp] of COMMANDS) {
     { ignore: ignore && !USUAL.includes(command) },
     async () => {
       using project = await projectFor(command, setUp);
-      const { stdout, stderr } = await project.gyre(`${LOSSY} --bin start`);
-      assertNeverRan(project, TYPED, stdout + stderr);
+      await project.gyre(`${LOSSY} --bin start`);
+      assertNeverRan(project, TYPED);
       await assertTrueSenders(project, command.startsWith("deno") ? 6 : 3);
     },
   );
@@ -110,9 +106,9 @@ for (const runner of ["tsx", "ts-node"]) {
       "node",
       `${TOOLS} && npm pkg set scripts.start="${runner} node.ts"`,
     );
-    const { stdout, stderr } = await project.gyre(`${LOSSY} --bin node.ts`);
+    const { stderr } = await project.gyre(`${LOSSY} --bin node.ts`);
     match(stderr, RegExp(`with ${runner}`));
-    assertNeverRan(project, TYPED, stdout + stderr);
+    assertNeverRan(project, TYPED);
   });
 }
 
@@ -147,8 +143,8 @@ Deno.test(
       `${COMPILE} && touch -d yesterday dist/*`,
     );
     await project.gyre(`${LOSSY} --bin start`);
-    const { sent, neverRan } = linesOf(project);
-    assertEquals([sent, neverRan], [[], []]);
+    const { sent, functions = [] } = linesOf(project);
+    assertEquals([sent, functions], [[], []]);
   },
 );
 
@@ -167,10 +163,8 @@ Deno.test(
       "mine/deno.json",
       "setup",
     ]);
-    const { stdout, stderr } = await project.gyre(
-      `${LOSSY} --bin mine/main.ts`,
-    );
-    assertNeverRan(project, source, stdout + stderr);
+    await project.gyre(`${LOSSY} --bin mine/main.ts`);
+    assertNeverRan(project, source);
     await assertTrueSenders(project, 3);
     await project.gyre(`${SINGLE} --bin mine/main.ts`);
     assertEquals(

@@ -1,16 +1,16 @@
 import { assertEquals } from "@std/assert";
-import { findBlocksThatNeverRan } from "../../../lib/tools/source_lines/never_ran.ts";
+import { findUnusedReaperBlocks } from "../../../lib/tools/source_lines/never_ran.ts";
 import type { ObservedRun } from "../../../lib/tools/source_lines/observed_run.ts";
 import { test } from "../../support/permissions.ts";
 import { openSourceFiles } from "../../../lib/tools/source_lines/source_files.ts";
 
 /**
  * Returns the first lines of the chosen blocks. The first character of a line of Go says
- * that no node ran it (-), that only one did (1), that one has no count (?), or that the quoted code ends there (>).
+ * that no node ran it (-), that only one did (1), or that one has no count (?).
  */
 function chosen(
   source: string,
-  { hasCrashed = false, keepsCallback = false } = {},
+  { hasCrashed = false } = {},
 ) {
   const rows = source.split("\n");
   const file = Deno.makeTempFileSync({ suffix: ".go" });
@@ -31,16 +31,11 @@ function chosen(
   });
   const run = {
     processes: [
-      processOf(/^[ >]/, /^[-1?]/),
-      hasCrashed ? {} : processOf(/^[ >1]/, /^-/),
+      processOf(/^ /, /^[-1?]/),
+      hasCrashed ? {} : processOf(/^[ 1]/, /^-/),
     ],
   } as unknown as ObservedRun;
-  const quoted = lines(/^>/).map((lastLine) => ({ file, line: 1, lastLine }));
-  const blocks = findBlocksThatNeverRan(
-    run,
-    keepsCallback ? "reaper" : quoted,
-    openSourceFiles(),
-  );
+  const blocks = findUnusedReaperBlocks(run, openSourceFiles());
   Deno.removeSync(file);
   return blocks?.map(({ line }) => rows[line - 1]!.slice(1).trim());
 }
@@ -53,34 +48,31 @@ const func = (name: string, ...body: string[]) =>
 test("never ran: a block that any node ran, or may have run, is not named", () => {
   const source = func(
     "f",
-    "   if isLeader {\n1    lead()\n   }",
-    branches("a"),
-    ">  reply()",
+    "   if isLeader {\n1    sweep()\n   }",
+    branches("reap()"),
+    "   reply()",
   );
-  assertEquals(chosen(source), ["a"]);
-  assertEquals(chosen(source.replace("1    lead", "?    lead")), ["a"]);
+  assertEquals(chosen(source), ["reap()"]);
+  assertEquals(chosen(source.replace("1    sweep", "?    sweep")), ["reap()"]);
   assertEquals(chosen(source, { hasCrashed: true }), undefined);
   assertEquals(
-    chosen(func("f", "-  for x {\n     y()\n   }", ">  reply()")),
+    chosen(func("f", "-  for expired() {\n     y()\n   }", "   reply()")),
     [],
   );
 });
 
-test("never ran: routine code and the functions that are not quoted are left out", () => {
+test("never ran: routine code is left out", () => {
   const routine = [
-    "   if err != nil {\n-    return err\n   }",
-    "   if x {\n-    log.Print(x)\n   }",
+    "   if err := reap(); err != nil {\n-    return err\n   }",
+    "   if expired {\n-    log.Print(x)\n   }",
   ];
-  const quoted = func("f", ...routine, branches("a"), ">  reply()");
-  assertEquals(chosen(quoted + func("g", branches("b"))), ["a"]);
+  const source = func("f", ...routine, branches("sweep()"), "   reply()");
+  assertEquals(chosen(source), ["sweep()"]);
 });
 
-test("never ran: after a kept callback, only the reaper is named", () => {
+test("never ran: only code that seems to remove callbacks is named", () => {
   const others = func("tidy", "-  u") + func("g", branches("c"));
   const reaper = func("tick", branches("delete(all, id)"));
-  assertEquals(chosen(others + reaper, { keepsCallback: true }), [
-    "delete(all, id)",
-  ]);
-  assertEquals(chosen(others, { keepsCallback: true }), []);
-  assertEquals(chosen(others + reaper), []);
+  assertEquals(chosen(others + reaper), ["delete(all, id)"]);
+  assertEquals(chosen(others), []);
 });

@@ -3,6 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { byForm } from "../../support/form.ts";
 import { Project } from "../../support/source_project.ts";
 import {
+  assertNeverRan,
   assertTrueSenders,
   linesOf,
   LOSSY,
@@ -17,9 +18,9 @@ for (const style of byForm(["print"], ["print", "bytes", "os"])) {
   Deno.test(`Python: each message has its true line, and the retry never ran, with the style "${style}"`, async () => {
     using project = new Project(FILES);
     const { stdout } = await project.gyre(`${LOSSY} --bin node.py -- ${style}`);
-    const { sent: [lost], neverRan } = linesOf(project);
+    const { sent: [lost] } = linesOf(project);
     assert(marked(SOURCE, "forward").includes(lost!.stack[0]!.line!), stdout);
-    assertEquals(neverRan.map(({ line }) => line), marked(SOURCE, "never"));
+    assertNeverRan(project, SOURCE);
     await assertTrueSenders(project, 3);
   });
 }
@@ -30,9 +31,9 @@ Deno.test("Python: a thread that prints all messages is not named, also behind a
     "run.sh": '#!/bin/sh\npython3 "$(dirname "$0")/node.py" queue\n',
   });
   await project.gyre(`${LOSSY} --bin run.sh`);
-  const { sent, neverRan } = linesOf(project);
+  const { sent } = linesOf(project);
   assertEquals(sent, []);
-  assertEquals(neverRan.map(({ line }) => line), marked(SOURCE, "never"));
+  assertNeverRan(project, SOURCE);
 });
 
 for (const wait of ["event", "task"]) {

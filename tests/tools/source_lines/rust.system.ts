@@ -4,6 +4,7 @@ import { pathsIn } from "../../../lib/tools/languages/shared/folders.ts";
 import { byForm } from "../../support/form.ts";
 import { Project } from "../../support/source_project.ts";
 import {
+  assertNeverRan,
   assertTrueSenders,
   linesOf,
   LOSSY,
@@ -17,10 +18,10 @@ const STUCK = "test 3a --virtual-time --seed 1 --time-limit 2 --bin node.rs --";
 const ignore = byForm(true, false);
 
 async function assertLostValue(project: Project) {
-  const { sent: [lost], neverRan, lack } = linesOf(project);
+  const { sent: [lost], lack } = linesOf(project);
   assertEquals(lost?.role, "lost");
   assert(marked(SOURCE, "forward").includes(lost!.stack[0]!.line!));
-  assertEquals(neverRan.map(({ line }) => line), marked(SOURCE, "never"));
+  assertNeverRan(project, SOURCE);
   assertEquals(lack, undefined);
   assertEquals(
     pathsIn(project.folder, { recursive: true }).filter((path) =>

@@ -3,13 +3,17 @@
  * line into the field `line` of its messages to other nodes, and marks lines with comments.
  */
 import { assert, assertEquals } from "@std/assert";
-import type { SourceLines } from "../../../lib/tools/diagnosis/analysis/source_lines.ts";
+import type {
+  FileMargin,
+  Margin,
+  SourceLines,
+} from "../../../lib/tools/diagnosis/analysis/source_lines.ts";
 import type { LineCount } from "../../../lib/tools/languages/shared/observer.ts";
 import type { Project } from "../../support/source_project.ts";
 
-/** A short test in which a partition loses values. Only `--verbose` looks for code that never ran. */
+/** A short test in which a partition loses values. */
 export const LOSSY =
-  "test 3c --virtual-time --seed 1 --time-limit 2 --recovery-time 1 --node-count 3 --verbose";
+  "test 3c --virtual-time --seed 1 --time-limit 2 --recovery-time 1 --node-count 3";
 
 export function nodeFile(name: string): string {
   return Deno.readTextFileSync(new URL(`nodes/${name}`, import.meta.url));
@@ -40,6 +44,24 @@ export function assertTrueCounts(
 
 export function linesOf(project: Project): SourceLines {
   return JSON.parse(project.read("store/latest/results.json")).lines;
+}
+
+/** Checks that the margin gives the lines with the comment "never" the count 0, in every node. */
+export function assertNeverRan(project: Project, source: string): void {
+  const margin: Margin =
+    JSON.parse(project.read("store/latest/results.json")).story.margin;
+  const [{ counts, elsewhere = {} }] = margin.files as [FileMargin];
+  for (const line of marked(source, "never")) {
+    assertEquals(
+      [counts[line], elsewhere[line]],
+      [0, undefined],
+      `line ${line}`,
+    );
+  }
+  const ran = linesOf(project).sent.flatMap(({ src, stack }) =>
+    src === margin.node ? stack : []
+  );
+  assertEquals(ran.filter(({ line }) => counts[line!] === 0), []);
 }
 
 /**

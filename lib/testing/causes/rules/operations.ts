@@ -40,7 +40,7 @@ const SAME_ID_LABEL: Label = { kind: "same-id", text: "the same id" };
 export const OBSERVATION_DEFAULTS: Omit<Rule, "find" | "describe"> = {
   hides: [],
   label: "Seen",
-  sourceToShow: "unused",
+  sourceToShow: "omission",
   holdsDespiteDelays: "never",
   marks: (_, subject) => [...markReplies(subject), ...markReceipt(subject)],
   blame: (_, subject) => blameOperations(subject),

@@ -78,12 +78,13 @@ export interface Rule<C = AnyCause, Found = C> {
   /**
    * Selects the parts of the user's source code that a report shows:
    * - "senders": the lines that sent the marked messages.
-   * - "unused": like "senders", plus the code that never ran.
-   * - "stuck": like "unused", plus the line where an unresponsive node is
+   * - "omission": like "senders", plus the code that should have sent a
+   *   missing message.
+   * - "stuck": like "omission", plus the line where an unresponsive node is
    *   stuck.
    * - "frequent": the lines that sent the most messages.
    */
-  sourceToShow: "senders" | "unused" | "stuck" | "frequent";
+  sourceToShow: "senders" | "omission" | "stuck" | "frequent";
   /**
    * Whether the cause still proves a bug when an overloaded machine has delayed
    * the nodes. With "after-recovery", it proves a bug only if the nodes had

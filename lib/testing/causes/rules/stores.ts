@@ -20,7 +20,7 @@ const STORE_DEFAULTS: Omit<Rule<StoreMisuse>, "describe" | "marks"> = {
   find: findStoreMisuses,
   hides: [...listKinds(VALUE_RULES), "no-messages"],
   label: "Cause",
-  sourceToShow: "unused",
+  sourceToShow: "omission",
   holdsDespiteDelays: "always",
   outranksError: "always",
   blame: blameKey,

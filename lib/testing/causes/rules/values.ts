@@ -30,7 +30,7 @@ const VALUE_DEFAULTS = {
   find: explainMissingValue,
   hides: [],
   label: "Cause",
-  sourceToShow: "unused",
+  sourceToShow: "omission",
 } as const;
 
 /**

@@ -13,7 +13,7 @@ export interface SourceLines {
   sent: SentBy[];
   /** The lines that sent the most messages, if the nodes sent too many. */
   frequent: FrequentLine[];
-  /** The blocks that ran in no node. */
+  /** The blocks of a reaper that ran in no node, if a node has kept a callback. */
   neverRan: Block[];
   /** The handlers of the failure's messages, and the functions that they call, by importance. */
   functions?: Block[];

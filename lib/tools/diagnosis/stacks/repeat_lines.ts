@@ -2,7 +2,7 @@
  * Turns the source lines that a repeat has found into marks. A repeat is a
  * second run of a failed test, in which Gyre records stacks and counts lines.
  * It finds the lines that sent the failure's messages, the lines at which nodes
- * wait, and the code that never ran.
+ * wait, and a reaper's code that never ran.
  */
 import { formatValue } from "../../../testing/causes/phrases.ts";
 import { formatThousands } from "../../util/format_thousands.ts";
