@@ -8,12 +8,17 @@ import { readFileSync } from "node:fs";
 import { legacyHookDecode } from "npm:@exodus/bytes@1.16.0/encoding-lite.js";
 
 /**
- * Returns a file's text, in the encoding that its byte order mark names. Bytes
- * that can't be decoded become U+FFFD.
+ * Returns a file's text. The file is in UTF-8, unless its byte order mark names
+ * UTF-16. Bytes that can't be decoded become U+FFFD.
+ *
+ * @throws The file can't be read, or has zero bytes in its text.
  */
 export function readUserText(path: string): string {
-  const bytes = readFileSync(path);
-  // Without a mark, a zero byte shows UTF-16, because these files start with ASCII.
-  const unmarked = ["utf-16be", "utf-16le"].find((_, at) => bytes[at] === 0);
-  return legacyHookDecode(bytes, unmarked);
+  const text = legacyHookDecode(readFileSync(path));
+  if (text.includes("\0")) {
+    throw new Error(
+      "it has zero bytes, so it may be UTF-16 without a byte order mark. Save it as UTF-8",
+    );
+  }
+  return text;
 }

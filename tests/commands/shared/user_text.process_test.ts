@@ -1,4 +1,4 @@
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
 import { readUserText } from "../../../lib/commands/shared/user_text.ts";
@@ -14,7 +14,7 @@ function fileWith(bytes: Uint8Array): string {
   return path;
 }
 
-test("a user's file is UTF-8 or UTF-16, with or without a byte order mark", () => {
+test("a user's file is UTF-8, or UTF-16 with a byte order mark", () => {
   const text = "{é😀}";
   const marked = MARK + text;
   const files = [
@@ -22,14 +22,22 @@ test("a user's file is UTF-8 or UTF-16, with or without a byte order mark", () =
     Buffer.from(marked),
     littleEndian(marked),
     bigEndian(marked),
-    littleEndian(text),
-    bigEndian(text),
   ];
   for (const bytes of files) assertEquals(readUserText(fileWith(bytes)), text);
 });
 
+test("UTF-16 without a byte order mark is an error that names the cause and the fix", () => {
+  for (const bytes of [littleEndian("{}"), bigEndian("{}")]) {
+    assertThrows(
+      () => readUserText(fileWith(bytes)),
+      Error,
+      "UTF-16 without a byte order mark. Save it as UTF-8",
+    );
+  }
+});
+
 test("a user's file may be empty, or have stray bytes", () => {
   assertEquals(readUserText(fileWith(Buffer.alloc(0))), "");
-  const stray = Buffer.from("ab\0\xe9", "latin1");
-  assertEquals(readUserText(fileWith(stray)), "ab\0\ufffd");
+  const stray = Buffer.from("ab\xe9", "latin1");
+  assertEquals(readUserText(fileWith(stray)), "ab\ufffd");
 });

@@ -5,9 +5,9 @@ import { SAMPLE_TIMEOUT_MS } from "../../../testing/maelstrom/built_in.ts";
 import { isFile, pathsIn } from "../../../tools/languages/shared/folders.ts";
 import { escapeInvisible } from "../../../tools/util/characters.ts";
 import { UsageError } from "../../../util/command_line.ts";
+import { errorMessage } from "../../../util/describe_error.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
-import { orElse } from "../../../util/or_else.ts";
 import { readUserText } from "../../shared/user_text.ts";
 import { BrokenLines } from "./broken_lines.ts";
 import {
@@ -117,14 +117,18 @@ function readBlock(path: string): Line[] {
 }
 
 function readLines(path: string): Line[] {
+  return linesIn(readText(path), path);
+}
+
+function readText(path: string): string {
   if (statSync(path).size > MAX_MIB * 2 ** 20) {
     throw new UsageError(
       `${path} is larger than ${MAX_MIB} MiB, the limit for samples`,
     );
   }
-  const text = orElse(() => readUserText(path), undefined);
-  if (text === undefined) {
-    throw new UsageError(`${path} can't be read: check its permissions`);
+  try {
+    return readUserText(path);
+  } catch (error) {
+    throw new UsageError(`${path} can't be read: ${errorMessage(error)}`);
   }
-  return linesIn(text, path);
 }
