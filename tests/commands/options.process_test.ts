@@ -318,7 +318,6 @@ test("sim: a program's search has default limits, which a seed or a count lifts"
       },
       virtualTimeFix: undefined,
       offersRealTime: true,
-      noVerdictGrade: "unknown",
       json: false,
     },
   );
@@ -436,13 +435,12 @@ const nodeSearch = (line: string) =>
 test("sim: Gyre's own nodes play 100 seeds to the end, but a challenge stops at a failure", async () => {
   const facts = async (line: string) => {
     const { plan, settings } = await nodeSearch(line);
-    const { seeds, playsAll, shrinkMs, drawsAllFaults, noVerdictGrade } = plan;
+    const { seeds, playsAll, shrinkMs, drawsAllFaults } = plan;
     return [
       seeds,
       playsAll,
       shrinkMs,
       drawsAllFaults,
-      noVerdictGrade,
       settings.choices.workload,
       settings.choices.challenge?.clientsPerNode,
     ];
@@ -454,10 +452,10 @@ test("sim: Gyre's own nodes play 100 seeds to the end, but a challenge stops at 
     "--node x -w broadcast 3C --concurrency 11",
   ];
   assertEquals(await Promise.all(lines.map(facts)), [
-    [100, true, 30000, false, "failed", undefined, undefined],
-    [3, true, 30000, true, "failed", "echo", undefined],
-    [100, true, 1000, false, "failed", undefined, undefined],
-    [500, false, 30000, false, "unknown", "broadcast", 3],
+    [100, true, 30000, false, undefined, undefined],
+    [3, true, 30000, true, "echo", undefined],
+    [100, true, 1000, false, undefined, undefined],
+    [500, false, 30000, false, "broadcast", 3],
   ]);
   const { plan, settings } = await nodeSearch(
     "--seed 4 --only-ops 1 --node-count 3 --topology line --bytes yes --faults all",

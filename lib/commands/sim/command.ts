@@ -91,7 +91,7 @@ export function simCommand(simWords: string, gyre?: string): SimCommand {
         test,
         needs: "machine",
         notice: describeOwnNodes(request.parsed),
-        errorGrade: prepared.plan.noVerdictGrade,
+        errorGrade: "unknown",
       };
     },
     run: (options, context) => search(options, simWords, context),

@@ -366,7 +366,7 @@ export const SIM: CommandLine<typeof FLAGS> = {
     "The seed chooses --concurrency, unless you do. Only with --bin, you can also set --key-count, and --time-limit as an upper limit; --rate has no effect.",
     "For your own Raft or Paxos in lin-kv and txn-list-append, even seeds force elections with partitions and late messages, unless you give --faults none. The cluster must then serve again. --faults crash also restarts nodes just after they have voted or confirmed an entry.",
     "Without --bin and without a challenge, the seed also chooses the nodes, the latencies and faults of all kinds, and --faults replaces its choice. Then 100 seeds run, from a random one, and a failure doesn't stop them.",
-    "Exit code: 0 all seeds passed, 1 one failed, 2 wrong arguments, 3 no verdict, 130 interrupted. Without --bin and without a challenge, no verdict is 1.",
+    "Exit code: 0 all seeds passed, 1 one failed, 2 wrong arguments, 3 no verdict, 130 interrupted.",
   ],
   positionals: true,
   allowsRepeats: true,

@@ -111,7 +111,6 @@ function createPlan(
     shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
     challenge,
     drawsAllFaults: node !== undefined && !faults && !hasExercise,
-    noVerdictGrade: hasExercise ? "unknown" : "failed",
     json: values.json,
     isVerbose: values.verbose,
   };

@@ -100,7 +100,6 @@ export function readProgramSearch(
     challenge: describeChallenge(command, addedKinds),
     virtualTimeFix: lackOfNative?.step,
     offersRealTime,
-    noVerdictGrade: "unknown",
     json: values.json,
     isVerbose: values.verbose,
   };

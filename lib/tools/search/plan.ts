@@ -1,5 +1,4 @@
 /** The settings of a search. */
-import type { Grade } from "../diagnosis/analysis/ending.ts";
 import type { SearchedChallenge } from "./beyond_challenge.ts";
 import type { SeedPlan } from "./seed_queue.ts";
 
@@ -23,8 +22,6 @@ export interface SearchPlan extends SeedPlan {
   precedesTest?: boolean;
   /** Whether the verdict can't wait for the experiments that find the line of a race. */
   skipsExperiments?: boolean;
-  /** The grade if there is no verdict. */
-  noVerdictGrade: Grade;
   /** Whether to print one line of JSON instead of text. */
   json: boolean;
   /** Whether a pass lists all that it has not checked, however long the list is. */

@@ -141,7 +141,9 @@ export class Search {
     const timer = setInterval(() => this.#showStep(this.#step), PROGRESS_MS);
     const end = await this.#search().finally(() => clearInterval(timer));
     const { passed, failed } = this.#seeds;
-    const grade = this.#grade(end.outcome);
+    const grade: Grade = this.#context.signal.aborted
+      ? "interrupted"
+      : end.outcome;
     const facts: SearchFacts = {
       preface: this.#preface,
       blindSpots: this.#blindSpots,
@@ -162,11 +164,6 @@ export class Search {
     };
     const elapsedMs = this.#elapsedMs();
     return { played, words, flags, elapsedMs, searched: { facts, grade } };
-  }
-
-  #grade(outcome: TestResult["outcome"]): Grade {
-    if (this.#context.signal.aborted) return "interrupted";
-    return outcome === "unknown" ? this.#plan.noVerdictGrade : outcome;
   }
 
   async #search(): Promise<EndWithText | EndWithRun> {

@@ -47,7 +47,7 @@ test("sim: a node that reads stdin or exits the process is refused", async () =>
   const late =
     "export const setUp = (node: any) => node.on('echo', Deno.exit);";
   const { code, stderr } = await simFile("late", late, "--seeds", "2");
-  assertEquals(code, 1);
+  assertEquals(code, 3);
   assert(/^gyre sim: seed \d: the node calls Deno.exit\(/.test(stderr), stderr);
 });
 
@@ -75,8 +75,9 @@ test("sim: an error in the module of --node is printed with its file and line", 
     loading.stderr,
   );
   assert(
-    /^gyre sim: .*\/parsing.ts: SyntaxError: Unexpected token /
-      .test(parsing.stderr),
+    /^gyre sim: .*\/parsing.ts: SyntaxError: Unexpected token\b/.test(
+      parsing.stderr,
+    ),
     parsing.stderr,
   );
   assertStringIncludes(parsing.stderr, "/parsing.ts:2:3\n");
@@ -86,7 +87,7 @@ test("sim: an error in the module of --node is printed with its file and line", 
     ),
     settingUp.stderr,
   );
-  assertEquals([settingUp.code, handling.code], [1, 1]);
+  assertEquals([settingUp.code, handling.code], [3, 1]);
   assert(
     / n\d logged: the handler of "echo" failed: Error: oops.*\n.* logged: +at .*\/handling.ts:2:9/
       .test(handling.stdout),

@@ -82,7 +82,7 @@ posixTest(
       [nodeIds.length, nemesis, faults],
       [4, ["partition"], ["loss"]],
     );
-    for (const name of ["firstSeed", "playsAll", "demands", "noVerdictGrade"]) {
+    for (const name of ["firstSeed", "playsAll", "demands"]) {
       assertEquals(
         Reflect.get(search.plan, name),
         Reflect.get(plan, name),

@@ -95,7 +95,6 @@ export function planOf(changes: Partial<SearchPlan> = {}): SearchPlan {
     cut: undefined,
     shrinkMs: 1000,
     challenge: undefined,
-    noVerdictGrade: "unknown",
     json: false,
     ...changes,
   };

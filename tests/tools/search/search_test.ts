@@ -285,7 +285,6 @@ Deno.test("a run without a verdict is shown, unless Gyre has refused it", async 
   const plan = {
     drawsAllFaults: true,
     offersRealTime: true,
-    noVerdictGrade: "failed",
   } as const;
   const shown = await search(
     engineOf(() => ({ ...UNKNOWN, causedFaults: [LOSS] })),
@@ -293,7 +292,7 @@ Deno.test("a run without a verdict is shown, unless Gyre has refused it", async 
   );
   assertEquals(
     [shown.grade, shown.lines],
-    ["failed", [
+    ["unknown", [
       "No verdict for seed 1",
       "The run",
       "Seeds choose among all kinds of faults. Maelstrom's challenges have only partitions: faults=partition",
