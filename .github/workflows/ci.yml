@@ -24,26 +24,28 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: ${{ env.GO_VERSION }}
           cache: false
       # For the check "python". The last version becomes python3.
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with:
           python-version: |
-            3.8
-            3.9
             3.10
             3.11
             3.12
             3.13
             3.14
             3.15
+      # setup-python has no 3.8 or 3.9 for Ubuntu 26.04, so the check installs them with this.
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       # Each release of Clippy has new rules.
       - run: rustup default 1.100.1
       # Ubuntu has no packages of Debian's browsers, but the runner has its own.
@@ -56,15 +58,15 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: ${{ env.GO_VERSION }}
           cache: false
-      - run: npx -y deno@2.9.11 task verify "$FORM" --portable
+      - run: .ci/deno task verify "$FORM" --portable
       # Not a portable check, because Deno on Windows may find WSL's bash first.
       - run: TMPDIR=$RUNNER_TEMP scripts/try_binary.sh "$BINARY"
         env:

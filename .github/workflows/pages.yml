@@ -21,12 +21,12 @@ jobs:
     env:
       NO_COLOR: 1
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - name: Site
-        run: npx -y deno@2.9.11 task site
+        run: .ci/deno task site
       - uses: actions/configure-pages@v6
       - uses: actions/upload-pages-artifact@v5
         with:

@@ -20,8 +20,8 @@ jobs:
     env:
       NO_COLOR: 1
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - name: The tag is the version in deno.json
@@ -29,8 +29,8 @@ jobs:
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./deno.json").version')"
       - name: Archives and checksums
         run: |
-          npx -y deno@2.9.11 task setup
-          npx -y deno@2.9.11 run -A scripts/release.ts
+          .ci/deno task setup
+          .ci/deno run -A scripts/release.ts
       - uses: actions/upload-artifact@v7
         with:
           name: release
@@ -54,16 +54,16 @@ jobs:
       BINARY: unpacked/gyre${{ endsWith(matrix.file, '.zip') && '.exe' || '' }}
     steps:
       # Without lib/ and Deno, the binary can use only what it contains.
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           sparse-checkout: |
             examples
             scripts
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: 1.27.5 # as in ci.yml
           cache: false
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: release
       - name: Unpack the archive
@@ -88,7 +88,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: release
           path: release

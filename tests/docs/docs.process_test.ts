@@ -49,10 +49,11 @@ function byStream(lines: string[]) {
 
 /** Runs a conversation with a node. Instead of sleeping, it waits for the reaper. */
 async function converse(script: string): Promise<string[]> {
-  const command = script.replace(NPX, `"${Deno.execPath()}"`).replace(
-    /sleep \d+/,
-    "cat",
-  );
+  const command = script.replace(/(npx -y )?deno\S*/, `"${Deno.execPath()}"`)
+    .replace(
+      /sleep \d+/,
+      "cat",
+    );
   const child = new Deno.Command("sh", {
     args: ["-c", `(${command}) 2>&1`],
     cwd: fileURLToPath(root),

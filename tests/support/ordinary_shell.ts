@@ -2,10 +2,15 @@
 import { assertEquals } from "@std/assert";
 import { stripVTControlCharacters } from "node:util";
 import { quotedForSh } from "../../lib/tools/util/shell.ts";
+import manifest from "../../package.json" with { type: "json" };
 import { root } from "./root.ts";
 
-/** The README's way to get Deno. */
-export const NPX_DENO = ["npx", "-y", "deno@2.9.11"] as const;
+/** The README's way to get Deno, in the version that package.json names. */
+export const NPX_DENO = [
+  "npx",
+  "-y",
+  /deno@[\d.]+/.exec(manifest.scripts.prepare)![0],
+] as const;
 
 /** The variables that a command inherits. The last two lines are for registries and certificates. */
 const INHERITED = [
