@@ -3,7 +3,7 @@
  * those whose timeout is so long that the trace states it.
  *
  * Promise: No node waits for minutes for replies that never come.
- * Source: docs/nodes/playground.md#verdicts
+ * Source: docs/nodes/playground.md#read-the-verdict
  */
 import { isClient } from "../../lib/testing/causes/messages/message.ts";
 import type { RpcStartEvent } from "../../lib/testing/trace/known_event.ts";

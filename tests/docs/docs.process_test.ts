@@ -4,6 +4,7 @@
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { TextLineStream } from "@std/streams/text-line-stream";
+import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { TestNode } from "../../lib/testing/unit/mod.ts";
 import { documented, patternOf } from "../support/documented.ts";
@@ -178,13 +179,30 @@ test("the README starts with Gyre, and its first screen has the exercise, the tw
   assertStringIncludes(screen, "](docs/reaper.png)");
 });
 
-test("the page on Raft shows the gallery's real failure", () => {
-  const page = readFromRoot("docs/solutions/raft.md");
-  const [, shown] = /^```console\n([^]*?)\n```$/m.exec(page)!;
-  const printed = readFromRoot(
-    "tests/gallery/entries/raft_vote_ignores_log.cjs.out",
-  );
-  assert(patternOf(`…\n${shown}`).test(printed), printed);
+/** For each page, the gallery's programs whose output it shows. */
+const SHOWN_FROM_GALLERY = {
+  "docs/solutions/raft.md": [
+    "entries/raft_vote_ignores_log.cjs",
+    "entries/raft_follower_stays_behind.cjs",
+  ],
+  "docs/solutions/failures.md": [
+    "programs/sender_falls_behind.py",
+    "entries/callbacks_never_reaped.cjs",
+    "programs/echo_locks_twice.py",
+  ],
+};
+
+test("the guides show the gallery's real failures", () => {
+  for (const [page, programs] of Object.entries(SHOWN_FROM_GALLERY)) {
+    const blocks = readFromRoot(page).split(/^```\w*\n/m)
+      .filter((block) => block.startsWith("$ gyre "));
+    for (const program of programs) {
+      const shown = blocks.find((block) => block.includes(basename(program)));
+      assert(shown, `${page} doesn't show ${program}`);
+      const printed = readFromRoot(`tests/gallery/${program}.out`);
+      assert(patternOf(`…\n${shown.trimEnd()}`).test(printed), printed);
+    }
+  }
 });
 
 test("the index lists every page", () => {

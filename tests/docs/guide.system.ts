@@ -82,7 +82,7 @@ Deno.test("the README shows a real failure", async () => {
 const PAGES = {
   "gyre-test": [0, 1, 1],
   "virtual-time": [0],
-  "failures": [1],
+  "failures": [1, 1, 1],
   "gyre-sim": [1],
   "debugging": [0, 0],
   "gyre-leaks": [1],

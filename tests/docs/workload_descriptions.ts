@@ -77,7 +77,7 @@ export const DESCRIPTIONS: Readonly<Record<string, WorkloadDescription>> = {
       },
     },
     demands: [
-      "Each node's [final read](glossary.md) must contain every value that a node has acknowledged, or has returned in an earlier read. Challenges 3d and 3e also [limit messages and latency](../solutions/gyre-test.md#efficiency).",
+      "Each node's [final read](glossary.md) must contain every value that a node has acknowledged, or has returned in an earlier read. Challenges 3d and 3e also [limit messages and latency](../solutions/gyre-test.md#meeting-the-limits-of-3d-and-3e).",
     ],
   },
   "g-counter": {

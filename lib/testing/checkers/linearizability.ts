@@ -88,7 +88,7 @@ export interface RegistersOptions {
  * Source: docs/reference/requests.md#lin-kv
  *
  * Promise: In a run that forces elections, errors 20 and 22 are true as well.
- * Source: docs/solutions/raft.md#forced-elections
+ * Source: docs/reference/verdicts.md#election-runs
  *
  * @param history Operations `read`, `write` and `cas`.
  * @param maxSteps The maximum number of search steps per key, by default a million.

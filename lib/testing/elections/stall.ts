@@ -26,7 +26,7 @@ export interface Stall {
  *
  * Promise: A cluster that served before the faults serves again once the network is whole.
  * If it served without some nodes, it then also serves without as many others.
- * Source: docs/solutions/raft.md#recovery
+ * Source: docs/solutions/raft.md#checking-that-the-cluster-recovers
  */
 export function checkRecovery(
   stall: Stall | undefined,

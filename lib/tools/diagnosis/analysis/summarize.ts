@@ -186,7 +186,7 @@ function findWeaknesses(
  * options explain is returned as `inflated`, and doesn't count.
  *
  * Promise: In 3d and 3e, the messages and the latencies stay below the limits.
- * Source: docs/solutions/gyre-test.md#efficiency
+ * Source: docs/solutions/gyre-test.md#meeting-the-limits-of-3d-and-3e
  */
 function judgeLimits(
   figures: Figures,
