@@ -49,7 +49,8 @@ export function linesOf(project: Project): SourceLines {
 /** Checks that the margin gives the lines with the comment "never" the count 0, in every node. */
 export function assertNeverRan(project: Project, source: string): void {
   const margin: Margin =
-    JSON.parse(project.read("store/latest/results.json")).story.margin;
+    JSON.parse(project.read("store/latest/results.json")).diagnosis.story
+      .margin;
   const [{ counts, elsewhere = {} }] = margin.files as [FileMargin];
   for (const line of marked(source, "never")) {
     assertEquals(
