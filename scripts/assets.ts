@@ -5,8 +5,6 @@
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import config from "../deno.json" with { type: "json" };
-import { readPackage } from "../lib/commands/new/package.ts";
 import {
   type Asset,
   assetPath,
@@ -22,7 +20,8 @@ const root = fileURLToPath(new URL("../", import.meta.url));
 const RECIPES: Readonly<Record<Asset, () => Promise<string | Uint8Array>>> = {
   "player.txt": buildPlayer,
   "playground.html": buildPlayground,
-  "package.json.gz": buildPackage,
+  "library.json.gz": packLibrary,
+  "commands.json.gz": packCommands,
 };
 
 /** Imports a script by a computed name. With a literal, the player's build would download that script's packages, too. */
@@ -38,14 +37,19 @@ async function buildPlayground(): Promise<string> {
   return html;
 }
 
-async function buildPackage(): Promise<Uint8Array> {
-  const { compilePackage } = await load<typeof import("./npm/compile.ts")>(
-    "npm/compile.ts",
+async function packLibrary(): Promise<Uint8Array> {
+  const { buildLibrary } = await load<typeof import("./npm/library.ts")>(
+    "npm/library.ts",
   );
-  await compilePackage(await Promise.all(PACKAGE_ASSETS.map(buildAsset)));
-  const files = [...readPackage(root, config.version)];
-  // Source maps would make the binary's nodes start later.
-  return pack(new Map(files.filter(([path]) => !path.endsWith(".map"))));
+  return pack(await buildLibrary());
+}
+
+async function packCommands(): Promise<Uint8Array> {
+  const { buildCommands } = await load<typeof import("./npm/commands.ts")>(
+    "npm/commands.ts",
+  );
+  const assets = await Promise.all(PACKAGE_ASSETS.map(buildAsset));
+  return pack(await buildCommands(assets));
 }
 
 /**

@@ -2,12 +2,11 @@
 import { cpSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { builtFolder } from "../lib/tools/process/assets.ts";
 import { nonEmpty, oneOf } from "../lib/util/command_line.ts";
 import { bundle } from "./bundle.ts";
-import { runBundler } from "./bundler.ts";
 import { commitOf, stampCommit } from "./commit.ts";
 import { DENO_VERSION, denortFromNpm, PACKAGE } from "./denort.ts";
-import { ENTRIES } from "./entries.ts";
 import { readTask } from "./options.ts";
 
 const TARGET = "x86_64-unknown-linux-gnu";
@@ -152,18 +151,19 @@ async function bundleProgram(dir: string): Promise<string[]> {
  * Puts Gyre's commands and their assets into `lib`. They share no module with the
  * nodes, and are as small as possible, because Deno reads all of a binary at its start.
  */
-async function bundleCommands(lib: string): Promise<void> {
+async function addCommands(lib: string): Promise<void> {
   // Not a literal: Deno would download the playground's packages for other programs, too.
   const { buildAsset }: typeof import("./assets.ts") = await import(
     new URL("assets.ts", import.meta.url).href
   );
-  await runBundler([
-    ...["--platform=deno", "--code-splitting", "--minify", "--keep-names"],
-    `--outdir=${lib}`,
-    ...ENTRIES.map((path) => join(root, `lib/${path}.ts`)),
-  ]);
-  for (const name of ["package.json.gz", "player.txt"] as const) {
-    cpSync(await buildAsset(name), join(lib, "assets", name));
+  const packed = await buildAsset("commands.json.gz");
+  cpSync(join(builtFolder("commands.json.gz"), "lib"), lib, {
+    recursive: true,
+    filter: (path) => basename(path) !== "assets",
+  });
+  // Each report needs the player. The other assets stay packed.
+  for (const path of [packed, await buildAsset("player.txt")]) {
+    cpSync(path, join(lib, "assets", basename(path)));
   }
 }
 
@@ -178,7 +178,7 @@ async function build(dir: string): Promise<void> {
   const args = await bundleProgram(dir);
   if (!isGyre) return await compile(deno, args);
   stampCommit(join(dir, "main.js"), commit);
-  await bundleCommands(join(dir, "lib"));
+  await addCommands(join(dir, "lib"));
   await compile(deno, ["--include", join(dir, "lib"), ...args]);
 }
 

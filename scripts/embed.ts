@@ -12,7 +12,20 @@ const LIB = fileURLToPath(new URL("../lib/", import.meta.url));
  * The endings of the files to embed. They don't come from the runtimes, which import the
  * generated module: this script must also run if that is broken, as after a merge.
  */
-const ENDINGS = ["cjs", "css", "go", "java", "js", "md", "py", "rs"];
+const ENDINGS = [
+  ".cjs",
+  ".css",
+  ".go",
+  ".java",
+  ".js",
+  ".json",
+  ".md",
+  ".mjs",
+  ".py",
+  ".rs",
+  ".ts",
+  "gitignore",
+];
 /** Matches the names of the files and folders to leave out. */
 const SKIPPED: readonly RegExp[] = [
   // manifests, which only the linters need
@@ -39,7 +52,7 @@ export function readEmbedded(lib: string = LIB): Record<string, string> {
     if (inside === undefined || inside.split("/").some(isSkipped)) continue;
     const file = join(lib, path);
     if (statSync(file).isDirectory()) continue;
-    if (!ENDINGS.some((ending) => path.endsWith(`.${ending}`))) {
+    if (!ENDINGS.some((ending) => path.endsWith(ending))) {
       throw new Error(
         `Can't embed lib/${path}, because its ending is unknown. In scripts/embed.ts, add the ending to ENDINGS, or the name to SKIPPED.`,
       );

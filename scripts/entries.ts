@@ -5,6 +5,7 @@ import { EXPORTS } from "../lib/tools/util/installation.ts";
 /** The modules that the commands load by computed names, as paths in `lib/` without extension. */
 export const ENTRIES: readonly string[] = [
   ...Object.keys(COMMANDS).map((name) => `commands/${name}/main`),
+  "commands/sim/cli",
   "commands/table/worker",
   "commands/picking/stated/shell_words",
   "tools/report/terminal/unexpected_error",

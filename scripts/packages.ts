@@ -8,7 +8,7 @@ import config from "../deno.json" with { type: "json" };
 
 /**
  * The modules that import a package which is not optional, with the licences by
- * package. Set-up downloads their packages, and the npm package bundles them.
+ * package. Set-up downloads their packages, and `@gyre/cli` names their licences.
  */
 export const BUNDLED: Readonly<Record<string, Record<string, string>>> = {
   "lib/commands/picking/stated/shell_words": { "shell-quote": "MIT" },

@@ -199,4 +199,4 @@ export function nonEmpty(text: string, label: string): string {
 /** The flag that every command has. */
 export const HELP_FLAG = {
   help: { short: "h", help: "show a summary (-h), or all options (--help)" },
-} as const satisfies Flags;
+} as const;

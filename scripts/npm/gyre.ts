@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The program `gyre` on Node.js: the command of the npm package. */
+/** The program `gyre` on Node.js: the command of the package `@gyre/cli`. */
 import process from "node:process";
 import config from "../../deno.json" with { type: "json" };
 import {

@@ -4,6 +4,7 @@ import { cpSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import config from "../../deno.json" with { type: "json" };
+import { EXPORTS } from "../../lib/tools/util/installation.ts";
 import { exportAll, LOOSEST, STRICTEST } from "../support/consumer.ts";
 import { seed } from "../support/form.ts";
 import { root } from "../support/root.ts";
@@ -23,7 +24,7 @@ for (
     "the strictest options": STRICTEST,
   })
 ) {
-  Deno.test(`every export of every entry type checks with ${name}`, async () => {
+  Deno.test(`every export of the library type checks with ${name}`, async () => {
     await using project = new Project();
     project.write(
       "deno.json",
@@ -36,7 +37,10 @@ for (
         compilerOptions,
       }),
     );
-    project.write("all.ts", exportAll(Object.keys(config.exports)));
+    project.write(
+      "all.ts",
+      exportAll(Object.keys(EXPORTS).map((subpath) => `.${subpath}`)),
+    );
     await project.script("setup.ts", ".");
     const { code, stderr } = await project.deno(["check", "all.ts"]);
     assertEquals(code, 0, stderr);
@@ -100,7 +104,7 @@ Deno.test("a linked project has the embedded files", {
 });
 
 Deno.test(
-  "a project of --copy works in a git clone, after its checkout is gone",
+  "a project of --copy works in a git clone without its checkout, and gets the commands as its README says",
   {
     // The package's build needs the bundler, which Deno 2.7 may fail to download on a closed network.
     ignore: Deno.version.deno.startsWith("2.7."),
@@ -128,7 +132,7 @@ Deno.test(
     );
     assertStringIncludes(
       said,
-      "The project has its own copy of Gyre in gyre/.",
+      "The project has its own copy of the library in gyre/.",
     );
 
     const git = gitIn(`${home.dir}/node`);
@@ -149,8 +153,15 @@ Deno.test(
       return stdout;
     };
     assertStringIncludes(await task("ok"), "3 passed | 0 failed");
-    assertStringIncludes(await task("sim --seed 1"), "\npass; ");
     assertStringIncludes(await task("start", SAMPLES[0]!.input), "init_ok");
+
+    const lacking = await elsewhere.deno(["task", "sim"]);
+    assertStringIncludes(lacking.stderr, "can't load the package @gyre/cli");
+    await succeed([Deno.execPath(), "task", "npm"]);
+    const settings = JSON.parse(elsewhere.read("deno.json"));
+    settings.imports["@gyre/cli/"] = new URL("dist/cli/", root).href;
+    elsewhere.write("deno.json", JSON.stringify(settings));
+    assertStringIncludes(await task("sim --seed 1"), "\npass; ");
     assertStringIncludes(
       await task("gyre test 1 --bin ./main.ts --time-limit 1"),
       "passed",

@@ -1,6 +1,5 @@
 /** The type of the table's rows, and helpers to write them. */
 import { fileURLToPath } from "node:url";
-import config from "../../deno.json" with { type: "json" };
 import { root } from "../support/root.ts";
 
 /** A command of Deno, in a full and a short form. */
@@ -59,9 +58,6 @@ function inDist(name: string): string {
 
 export const BINARY = {
   GYRE_BIN: inDist(Deno.build.os === "windows" ? "gyre.exe" : "gyre"),
-};
-export const PACKAGE = {
-  GYRE_PACKAGE: inDist(`gyre-node-${config.version}.tgz`),
 };
 
 /** Runs the rest of the line on a terminal, without the variables of CI. */

@@ -155,7 +155,7 @@ test("released docs: the flags of gyre test keep their meaning", () => {
 
 test("linked projects, new or released, get their versions of @std from deno task setup", () => {
   const configs = [
-    readFromRoot("templates/deno/deno.json"),
+    readFromRoot("lib/commands/new/embedded/deno/deno.json"),
     filesIn("projects.txt").get("linked/deno.json")!,
   ];
   for (const { imports } of configs.map((text) => JSON.parse(text))) {

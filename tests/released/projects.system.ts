@@ -1,7 +1,7 @@
 /**
- * The projects that `gyre new` created at commit f8e3e4a1 work with this checkout.
+ * The projects that `gyre new` created in the last release work with this checkout.
  * A linked project gets it through `git pull`, and the others through a new copy,
- * as their READMEs describe. `deno task verify projects` runs this.
+ * as their READMEs and the changelog describe. `deno task verify projects` runs this.
  */
 import { assertStringIncludes } from "@std/assert";
 import { join, posix, relative } from "node:path";
@@ -31,13 +31,14 @@ function releasedProject(...folders: string[]): Project {
   return project;
 }
 
-/** Gives a project the folder `gyre/` of a new project. */
-async function updateCopy({ dir }: Project): Promise<void> {
+/** Gives a project the folder `gyre/` of a new project, and returns that project's imports. */
+async function updateCopy({ dir }: Project): Promise<Record<string, string>> {
   await using other = new Project();
   const main = fileURLToPath(new URL("main.ts", root));
   const create = ["run", "-A", main, "new", other.dir, "--copy"];
   await succeed([Deno.execPath(), ...create]);
   Deno.renameSync(join(other.dir, "gyre"), join(dir, "gyre"));
+  return JSON.parse(other.read("deno.json")).imports;
 }
 
 /** Runs a task that must succeed, and returns its stdout. */
@@ -70,7 +71,14 @@ Deno.test("a released project for Deno works with a link to this checkout", asyn
 
 Deno.test("a released project for Deno works with a new copy", async () => {
   await using project = releasedProject("deno", "copied");
-  await updateCopy(project);
+  const imports = await updateCopy(project);
+  // The upgrade steps of the changelog.
+  const config = JSON.parse(project.read("deno.json"));
+  for (const name of ["@gyre/node/sim/cli", "@gyre/cli/"]) {
+    config.imports[name] = imports[name];
+  }
+  config.tasks.gyre.command = "deno run -A @gyre/cli/gyre.js";
+  project.write("deno.json", `${JSON.stringify(config, null, 2)}\n`);
   await assertTasksWork(project);
   // The task of a copy is a plain `deno compile`, which has no other runtime.
   if (await hasOfficialRuntime()) await assertCompiles(project);
@@ -81,7 +89,16 @@ Deno.test("a released project for Node.js works with a new copy", async () => {
   await updateCopy(project);
   const npm = (line: string) =>
     succeed(["npm", ...line.split(" ")], project.dir, INPUT);
-  await npm("install --no-audit --no-fund");
+  // The upgrade step of the changelog.
+  const commands = fileURLToPath(new URL("dist/cli", root));
+  await succeed([
+    "npm",
+    "install",
+    "--no-audit",
+    "--no-fund",
+    "--save-dev",
+    commands,
+  ], project.dir);
   // "ok" includes "check" and "test".
   assertStringIncludes(await npm("run ok"), "pass 3");
   assertStringIncludes(await npm("run sim -- --seed 1"), "\npass; ");

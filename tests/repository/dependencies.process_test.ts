@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import { posix } from "node:path";
 import { assert, assertEquals } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
+import { EXPORTS } from "../../lib/tools/util/installation.ts";
 import { BUNDLED } from "../../scripts/packages.ts";
 import { filesLike } from "../support/files.ts";
 import { root } from "../support/root.ts";
@@ -274,6 +275,36 @@ function loaded(url: URL, seen = new Set<string>()): Set<string> {
   return seen;
 }
 
+test("the library imports nothing from the tools or the commands", () => {
+  const files = new Set<string>();
+  for (const path of Object.values(EXPORTS)) {
+    imports(new URL(`lib/${path}.ts`, root), files);
+  }
+  assert(files.has(new URL("lib/core/rpc/reaper.ts", root).href));
+  const isInLibrary = /^lib\/(mod\.ts|(util|core|protocols|testing)\/)/;
+  assertEquals(
+    [...files].filter((url) => !isInLibrary.test(url.slice(root.href.length))),
+    [],
+  );
+});
+
+test("lib/util/ has only what a node needs", () => {
+  const needed = new Set<string>();
+  for (const path of [
+    "main.ts",
+    ...filesLike(/\.ts$/, "lib/protocols/"),
+    ...filesLike(/\.ts$/, "lib/core/"),
+  ]) {
+    imports(new URL(path, root), needed);
+  }
+  assertEquals(
+    filesLike(/\.ts$/, "lib/util/")
+      .filter((path) => !needed.has(new URL(path, root).href)),
+    [],
+    "move these files to the lowest folder that uses them",
+  );
+});
+
 /** The workloads that a file loads. */
 function workloads(path: string): string[] {
   return [...loaded(new URL(path, root))].map((href) =>
@@ -310,7 +341,7 @@ test("only a few files use Deno, and only a few of the library use node:fs or no
   const touching = (globals: RegExp) =>
     readdirSync(lib, { recursive: true }).map(String)
       .map((file) => file.replaceAll("\\", "/"))
-      .filter((file) => file.endsWith(".ts"))
+      .filter((file) => file.endsWith(".ts") && !file.includes("/embedded/"))
       .filter((file) => globals.test(code(new URL(file, lib))));
   assertEquals(touching(/\bDeno[.;]/).sort(), [
     "commands/deno_host.ts",

@@ -1,12 +1,14 @@
-/** The contents of the npm package, without building it. `tests/end_to_end/npm/` uses the built one. */
+/** The contents of the npm packages, without building them. `tests/end_to_end/npm/` uses the built ones. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import config from "../../deno.json" with { type: "json" };
 import manifest from "../../package.json" with { type: "json" };
-import { type Files, readFiles } from "../../lib/tools/process/files.ts";
-import { readPackage } from "../../lib/commands/new/package.ts";
+import type { Files } from "../../lib/tools/process/files.ts";
 import { EXPORTS } from "../../lib/tools/util/installation.ts";
+import { manifestFiles } from "../../scripts/npm/manifest.ts";
+import { readManual } from "../../scripts/npm/manual.ts";
+import { inFolder } from "../support/commands/folder.ts";
 import { root } from "../support/root.ts";
 import { test } from "../support/permissions.ts";
 
@@ -25,8 +27,8 @@ function deadLinks(files: Files): string[] {
   );
 }
 
-test("the npm package has the docs, with the links between them and no dead ones", () => {
-  const files = readPackage(fileURLToPath(root), config.version);
+test("the package of the commands has the docs, with the links between them and no dead ones", () => {
+  const files = readManual(fileURLToPath(root));
   assertStringIncludes(
     String(files.get("README.md")),
     "](docs/nodes/first-node.md)",
@@ -38,10 +40,25 @@ test("the npm package has the docs, with the links between them and no dead ones
   assertEquals(deadLinks(files), []);
 });
 
-test("an installation from a git URL has every file that the docs link to", () => {
-  const always = ["README.md", "LICENSE", "package.json"];
-  const files = readFiles(fileURLToPath(root), [...always, ...manifest.files]);
-  assertEquals(deadLinks(files), [], 'add them to "files" in package.json');
+test("a link to a file that the package lacks becomes text", () => {
+  const readme =
+    "[a](docs/a.md#top) [b](docs) [c](docs/a) [d](tests/d.md) [e](https://e)";
+  return inFolder({ "README.md": readme, "docs/a.md": "" }, (folder) => {
+    assertEquals(
+      String(readManual(folder).get("README.md")),
+      "[a](docs/a.md#top) [b](docs) c d [e](https://e)",
+    );
+  });
+});
+
+test("a built package has the version and the licence, but no build script", () => {
+  const files = manifestFiles(manifest);
+  const { scripts: _, ...fields } = manifest;
+  assertEquals(JSON.parse(String(files.get("package.json"))), {
+    ...fields,
+    version: config.version,
+  });
+  assertStringIncludes(String(files.get("LICENSE")), "MIT");
 });
 
 Deno.test("simulated nodes and new projects can import every module that deno.json exports", () => {

@@ -1,7 +1,7 @@
-/** Builds the npm package, and the nodes for Node.js and Bun, for the checks that follow. */
+/** Builds the npm packages, and the nodes for Node.js and Bun, for the checks that follow. */
 import { succeed } from "../support/succeed.ts";
 
-Deno.test("deno task npm builds the package", async () => {
+Deno.test("deno task npm builds the packages", async () => {
   await succeed([Deno.execPath(), "task", "npm"]);
   await succeed([
     Deno.execPath(),

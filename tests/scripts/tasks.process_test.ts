@@ -1,7 +1,9 @@
 /** Tests that all tasks exist and have a `--help`. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
-import template from "../../templates/deno/deno.json" with { type: "json" };
+import template from "../../lib/commands/new/embedded/deno/deno.json" with {
+  type: "json",
+};
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
 import { scriptOf } from "../harness/command.ts";

@@ -64,7 +64,7 @@ export class Project implements AsyncDisposable {
     );
     this.write(
       `${below}/main.ts`,
-      documented("templates/deno/README.md", "#!/usr/bin/env"),
+      documented("lib/commands/new/embedded/deno/README.md", "#!/usr/bin/env"),
     );
   }
 

@@ -15,7 +15,8 @@ const FLAGS = {
     parse: oneOf(RUNTIMES),
   },
   copy: {
-    help: "give the project a copy of Gyre instead of a link to your clone",
+    help:
+      "give the project a copy of Gyre's library instead of a link to your clone",
   },
 } as const satisfies Flags;
 
@@ -24,7 +25,7 @@ export const NEW: CommandLine<typeof FLAGS> = {
   name: "gyre new",
   does: COMMANDS.new,
   about:
-    "DIR must be new or empty. The project gets a copy of Gyre in DIR/gyre, so it works wherever it is cloned. The exception is a project for Deno that you create from a clone of Gyre: it links to that clone, unless you add --copy.",
+    "DIR must be new or empty. The project gets a copy of Gyre's library in DIR/gyre, so its node and its tests work wherever it is cloned. Gyre's commands are a development dependency, which refers to a folder on this machine. The exception is a project for Deno that you create from a clone of Gyre: it links to that clone, unless you add --copy.",
   usage: ["DIR [options]"],
   flags: FLAGS,
   examples: {

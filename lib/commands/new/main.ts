@@ -9,7 +9,7 @@ import { errorCode, errorMessage } from "../../util/describe_error.ts";
 import { quoted } from "../../tools/util/shell.ts";
 import type { Self } from "../commands.ts";
 import { NEW } from "./flags.ts";
-import { ownPackage } from "./package.ts";
+import { ownPackages, type Packages } from "./packages.ts";
 import {
   CHECKOUT,
   linkedProject,
@@ -24,7 +24,7 @@ const NEXT_STEPS: Readonly<
   deno: {
     steps: ["deno task test", "deno task sim"],
     notes:
-      "Without Deno, use npx -y deno@2.9.11 in its place.\nThe node is in node.ts.",
+      "Without Deno, use npx -y deno in its place.\nThe node is in node.ts.",
   },
   node: {
     steps: ["npm install", "npm test", "npm run sim"],
@@ -35,12 +35,12 @@ const NEXT_STEPS: Readonly<
 /**
  * Runs `gyre new`, and returns its exit code.
  *
- * @param readOwnPackage Returns the files of Gyre that a project with a copy gets.
+ * @param providePackages Returns the packages for a project with a copy.
  */
 export function main(
   args: readonly string[],
-  self: Self,
-  readOwnPackage: (version: string) => Files = ownPackage,
+  _self: Self,
+  providePackages: () => Packages = ownPackages,
 ): Promise<number> {
   return runCommand(NEW, args, ({ values, positionals, rest }) => {
     const name = requireOneDirectory([...positionals, ...rest]);
@@ -53,7 +53,7 @@ export function main(
     const createFiles = () =>
       linkedCheckout
         ? linkedProject(dir, linkedCheckout)
-        : projectWithCopy(runtime, readOwnPackage(self.version));
+        : projectWithCopy(dir, runtime, providePackages());
     const problem = writeProject(dir, createFiles);
     if (problem !== undefined) {
       console.error(`gyre new: ${problem}`);
@@ -86,8 +86,9 @@ function describeNextSteps(dir: string, runtime: Runtime): string {
 /** Says where a project takes Gyre from: a linked checkout, or else its copy. */
 function describeSourceOfGyre(linkedCheckout: string | undefined): string {
   if (linkedCheckout === undefined) {
-    return `The project has its own copy of Gyre in gyre/.
-Commit that folder, and the project works wherever it is cloned.`;
+    return `The project has its own copy of the library in gyre/. Commit that folder, and
+the node and its tests work wherever the project is cloned. Gyre's commands stay
+on this machine: README.md says how to get them on another one.`;
   }
   const path = resolve(linkedCheckout);
   return `The project links to the clone ${path}, and doesn't work without it.

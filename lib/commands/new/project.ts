@@ -1,10 +1,12 @@
-/** Fills in the templates of new projects. */
+/** Fills in the templates of new projects, which are in `embedded/`. */
 import { Buffer } from "node:buffer";
-import { isAbsolute, join, relative, sep } from "node:path";
+import { isAbsolute, relative, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { type Files, readFiles } from "../../tools/process/files.ts";
+import type { Files } from "../../tools/process/files.ts";
+import { EMBEDDED } from "../../tools/util/embedded.ts";
 import { EXPORTS, IS_SOURCE, LIB_URL } from "../../tools/util/installation.ts";
 import { quotedForSh } from "../../tools/util/shell.ts";
+import type { Packages } from "./packages.ts";
 
 /** The runtimes that have a template. */
 export const RUNTIMES = ["deno", "node"] as const;
@@ -15,15 +17,13 @@ export const CHECKOUT: string | undefined = IS_SOURCE
   ? fileURLToPath(new URL("../", LIB_URL))
   : undefined;
 
-/** The path to Gyre in the templates. */
-const TEMPLATE_PATH = "../..";
-/** Matches a script below that path in a task's command, and captures the rest of the script's path. */
-const TEMPLATE_SCRIPT = /\.\.\/\.\.(\/\S+)/;
-/** Matches the path of a template's file, and captures its runtime and its name. */
-const TEMPLATE_FILE = /^templates\/(\w+)\/([^/]+)$/;
+/** In the templates, this word stands for the checkout, or for the package of the commands. */
+const PLACEHOLDER = "GYRE_FOLDER";
+/** Matches a script of the checkout in a task's command, and captures the rest of its path. */
+const TEMPLATE_SCRIPT = /GYRE_FOLDER(\/\S+)/;
 /** The start of the template's commands that need the task "setup", which a copy lacks. */
 const SETUP_STEP = "deno task --quiet setup --no-wait && ";
-/** The folder of a project's copy of the package. */
+/** The folder of a project's copy of the library. */
 const COPY = "gyre";
 
 /** The parts of the template's `deno.json` that depend on where Gyre is. */
@@ -39,52 +39,63 @@ interface Task {
   command: string;
 }
 
-/** Returns the files of a project for Deno in `dir` that links to a checkout. */
-export function linkedProject(dir: string, checkout: string): Files {
-  const gyrePath = pathBetween(dir, checkout);
-  const templates = readFiles(checkout, ["templates"]);
-  return fillTemplate(
-    templates,
-    "deno",
-    gyrePath,
-    (config) => linkTo(gyrePath, config),
-  );
+/** The part of the template's `package.json` that depends on where Gyre is. */
+interface NodeConfig {
+  devDependencies: Record<string, string>;
 }
 
-/** Returns the files of a project with its own copy of Gyre's npm package. */
-export function projectWithCopy(runtime: Runtime, packageFiles: Files): Files {
-  const files = fillTemplate(packageFiles, runtime, COPY, useCopy);
-  for (const [path, bytes] of packageFiles) files.set(join(COPY, path), bytes);
+/** Returns the files of a project for Deno in `dir` that links to a checkout. */
+export function linkedProject(dir: string, checkout: string): Files {
+  const path = pathBetween(dir, checkout);
+  const files = fillTemplate("deno", path);
+  edit<DenoConfig>(files, "deno.json", (config) => linkTo(path, config));
   return files;
 }
 
-/**
- * Picks a runtime's template from `files`, and inserts the path to Gyre.
- *
- * @param adapt Inserts that path into `deno.json`, where replacing text isn't enough.
- */
-function fillTemplate(
-  files: Files,
+/** Returns the files of a project in `dir` that has a copy of the library, and refers to the commands. */
+export function projectWithCopy(
+  dir: string,
   runtime: Runtime,
-  gyrePath: string,
-  adapt: (config: DenoConfig) => void,
+  { library, commands }: Packages,
 ): Files {
-  const filled: Files = new Map();
-  for (const [path, bytes] of files) {
-    const [, fileRuntime, name] = TEMPLATE_FILE.exec(path) ?? [];
-    if (fileRuntime !== runtime || name === undefined) continue;
-    let text = bytes.toString();
-    if (name === "deno.json") {
-      const config: DenoConfig = JSON.parse(text);
-      adapt(config);
-      text = `${JSON.stringify(config, null, 2)}\n`;
-    } else {
-      text = text.replaceAll(TEMPLATE_PATH, () => gyrePath);
-    }
-    // npm drops files named .gitignore from packages.
-    filled.set(name === "gitignore" ? ".gitignore" : name, Buffer.from(text));
+  const path = pathBetween(dir, commands);
+  const files = fillTemplate(runtime, path);
+  if (runtime === "deno") {
+    edit<DenoConfig>(files, "deno.json", (config) => useCopy(path, config));
+  } else {
+    edit<NodeConfig>(files, "package.json", ({ devDependencies }) => {
+      devDependencies["@gyre/cli"] = isUrl(path) ? path : `file:${path}`;
+    });
   }
-  return filled;
+  for (const [name, bytes] of library) files.set(`${COPY}/${name}`, bytes);
+  return files;
+}
+
+/** Returns the files of a runtime's template. Its README links to the docs in `gyrePath`. */
+function fillTemplate(runtime: Runtime, gyrePath: string): Files {
+  const prefix = `new/${runtime}/`;
+  const files: Files = new Map();
+  for (const [path, template] of Object.entries(EMBEDDED)) {
+    if (!path.startsWith(prefix)) continue;
+    const name = path.slice(prefix.length);
+    const text = name === "README.md"
+      ? template.replaceAll(PLACEHOLDER, () => toUrl(gyrePath))
+      : template;
+    // Under its real name, this file would apply to the template itself.
+    files.set(name === "gitignore" ? ".gitignore" : name, Buffer.from(text));
+  }
+  return files;
+}
+
+/** Changes a file of JSON. */
+function edit<Config>(
+  files: Files,
+  name: string,
+  change: (config: Config) => void,
+): void {
+  const config: Config = JSON.parse(String(files.get(name)));
+  change(config);
+  files.set(name, Buffer.from(`${JSON.stringify(config, null, 2)}\n`));
 }
 
 /** Returns the relative path between two folders, with slashes, or the target's URL if it is on another drive. */
@@ -95,23 +106,29 @@ function pathBetween(start: string, target: string): string {
     : path.replaceAll(sep, "/");
 }
 
-/**
- * Points the link, and the scripts of the tasks, to a checkout.
- *
- * @param gyrePath The checkout's path from the project, or its URL.
- */
-function linkTo(gyrePath: string, config: DenoConfig): void {
-  config.links = [gyrePath];
+function isUrl(path: string): boolean {
+  return path.startsWith("file:");
+}
+
+/** Escapes a result of {@linkcode pathBetween} for a link or an import. */
+function toUrl(path: string): string {
+  if (isUrl(path)) return path;
+  return encodeURI(path).replace(/[#?]/g, encodeURIComponent);
+}
+
+/** Points the link, and the scripts of the tasks, to a checkout. */
+function linkTo(checkout: string, config: DenoConfig): void {
+  config.links = [checkout];
   for (const task of Object.values(config.tasks)) {
     task.command = task.command.replace(
       TEMPLATE_SCRIPT,
-      (_, script) => quotedForSh(gyrePath + script),
+      (_, script) => quotedForSh(checkout + script),
     );
   }
 }
 
-/** Imports Gyre from the copy, and replaces the scripts that only a checkout has. */
-function useCopy(config: DenoConfig): void {
+/** Imports Gyre from its two packages, and replaces the scripts that only a checkout has. */
+function useCopy(commands: string, config: DenoConfig): void {
   const { imports, tasks } = config;
   const built = `./${COPY}/dist/npm`;
   // An upgrade replaces the folder gyre/ but keeps deno.json, so future versions
@@ -120,11 +137,12 @@ function useCopy(config: DenoConfig): void {
     const module = subpath === "" ? "/mod" : subpath;
     imports[`@gyre/node${subpath}`] = `${built}${module}.js`;
   }
-  imports["@gyre/node/sim/cli"] = `${built}/lib/commands/sim/cli.js`;
+  imports["@gyre/node/sim/cli"] = `${built}/sim_cli.js`;
+  imports["@gyre/cli/"] = `${toUrl(commands)}/`;
   delete config.links;
   config.exclude.push(`${COPY}/`);
   delete tasks["setup"];
-  tasks.gyre.command = `deno run -A --config deno.json ${built}/gyre.js`;
+  tasks.gyre.command = "deno run -A @gyre/cli/gyre.js";
   tasks.compile.command = "deno compile --output dist/node main.ts";
   for (const task of Object.values(tasks)) {
     task.command = task.command.replace(SETUP_STEP, "");

@@ -115,7 +115,7 @@ export class Outbox {
    * outbox has {@linkcode ExpiryOptions}. By default, it never expires.
    * @throws {RpcError} Temporarily unavailable (code 11): the buffer is full.
    */
-  send(line: string, expiresAt = Infinity): void {
+  send(line: string, expiresAt: number = Infinity): void {
     if (this.#failure) return;
     const byteCount = line.length + "\n".length; // exact for ASCII
     if (this.#unwrittenBytes + byteCount > this.#maxBytes) {

@@ -9,18 +9,11 @@ const INSTALL_COMMAND = "npm install @nats-io/transport-node@3.5.0";
 export type NatsLibrary = typeof import("@nats-io/transport-node");
 
 /**
- * Imports the client library, and patches its TLS handling. In a compiled binary,
- * also defines a global `require`.
+ * Imports the client library, and patches its TLS handling.
  *
  * @throws {Error} The package is not installed, or is too old.
  */
 export async function importNatsLibrary(): Promise<NatsLibrary> {
-  const global = globalThis as { Deno?: { build: { standalone?: boolean } } };
-  // The library is CommonJS and needs `require`, which a binary's minified bundle
-  // lacks.
-  if (global.Deno?.build.standalone && !("require" in global)) {
-    Object.assign(global, { require: createRequire(import.meta.url) });
-  }
   const library = await loadPackage();
   // npm doesn't check the version in a project that links to a clone.
   if (typeof library.getTransportFactory !== "function") {

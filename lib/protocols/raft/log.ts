@@ -115,7 +115,11 @@ export class Log {
    * @param maxChars The maximum total length of the entries' JSON. The first
    * entry is returned even if it exceeds the limit.
    */
-  slice(from: number, to = this.lastIndex, maxChars = Infinity): Entry[] {
+  slice(
+    from: number,
+    to: number = this.lastIndex,
+    maxChars: number = Infinity,
+  ): Entry[] {
     const entries = this.#entries.slice(
       from - this.firstIndex,
       to - this.firstIndex + 1,

@@ -31,7 +31,7 @@ export class Progress {
    * The index that a joining server must reach before it becomes a member. It is
    * `Infinity` until the leader sets a target.
    */
-  catchUpIndex = Infinity;
+  catchUpIndex: number = Infinity;
   /** The snapshot being sent. Defined if and only if the state is `snapshot`. */
   snapshot: Snapshot | undefined;
   /** The number of characters of the snapshot that the member has received. */

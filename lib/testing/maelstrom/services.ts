@@ -11,7 +11,7 @@ import type { Service } from "./services/service.ts";
 export { LwwKv, type LwwKvOptions, SeqKv, type Service };
 
 /** Matches the reply types that confirm that a key-value service stored a value. */
-export const STORED_REPLY_TYPE = /^(?:write|cas)_ok$/;
+export const STORED_REPLY_TYPE: RegExp = /^(?:write|cas)_ok$/;
 
 /** The number of replicas of Maelstrom's `lww-kv`. */
 const LWW_REPLICA_COUNT = 2;

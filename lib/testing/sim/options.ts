@@ -1,4 +1,5 @@
 /** Options of a simulation. */
+import type { Defaults } from "../../util/defaults.ts";
 import type { LogFacts } from "../../core/node/log_facts.ts";
 import type { AnyNode, LogLevel, NodeOptions } from "../../core/node/node.ts";
 import type { Service } from "../maelstrom/services.ts";
@@ -240,7 +241,19 @@ export interface SimulationOptions {
 }
 
 /** Default values of {@linkcode SimulationOptions}. */
-export const SIMULATION_DEFAULTS = {
+export const SIMULATION_DEFAULTS: Defaults<
+  SimulationOptions,
+  | "nodes"
+  | "operations"
+  | "burst"
+  | "durationMs"
+  | "quietMs"
+  | "recoveryMs"
+  | "topology"
+  | "crashes"
+  | "checksSnapshots"
+  | "maxEvents"
+> = {
   nodes: 3,
   operations: 100,
   burst: 1,
@@ -251,7 +264,7 @@ export const SIMULATION_DEFAULTS = {
   crashes: "all",
   checksSnapshots: true,
   maxEvents: 100_000_000,
-} as const satisfies Partial<SimulationOptions>;
+};
 
 /** Limits of {@linkcode Simulation.runUntil}. The run stops as soon as any is reached. */
 export interface RunLimit {

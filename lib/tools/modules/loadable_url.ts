@@ -1,5 +1,17 @@
-/** Makes a user's module loadable in this runtime, and in its worker threads. */
-import { moduleUrl } from "../util/installation.ts";
+/** Loads a user's module in this runtime, and in its worker threads. */
+import nodeModule from "node:module";
+import {
+  exportUrl,
+  IS_PACKAGE,
+  IS_SOURCE,
+  moduleUrl,
+} from "../util/installation.ts";
+
+/**
+ * Whether to redirect imports of `@gyre/node`. The package of the commands has its own
+ * copy of the library, and the simulator must share its classes with the user's node.
+ */
+const REDIRECTS_IMPORTS = IS_PACKAGE && "registerHooks" in nodeModule;
 
 /**
  * Returns a URL from which this runtime can load a module. Deno loads
@@ -12,11 +24,7 @@ export async function toLoadableUrl(
   url: string,
   onCopy: (remove: () => void) => void,
 ): Promise<string> {
-  const { Deno: deno } = globalThis as {
-    Deno?: { build: { standalone: boolean } };
-  };
-  const loadsTypeScript = deno?.build.standalone === false;
-  if (loadsTypeScript) return url;
+  if (IS_SOURCE || (REDIRECTS_IMPORTS && "Deno" in globalThis)) return url;
   // The specifier is computed, or Deno would download the package that strips
   // types although it never needs it.
   const { Translation }: typeof import("./translate.ts") = await import(
@@ -25,4 +33,17 @@ export async function toLoadableUrl(
   const translation = new Translation();
   onCopy(() => translation.remove());
   return translation.translate(url);
+}
+
+/** Imports a result of {@linkcode toLoadableUrl}, and returns its exports. */
+export async function importUserModule(
+  url: string,
+): Promise<Record<string, unknown>> {
+  if (REDIRECTS_IMPORTS) {
+    nodeModule.registerHooks({
+      resolve: (specifier, context, next) =>
+        next(exportUrl(specifier) ?? specifier, context),
+    });
+  }
+  return await import(url);
 }

@@ -15,7 +15,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { findTrusted } from "../languages/shared/ownership.ts";
-import { EXPORTS, moduleUrl } from "../util/installation.ts";
+import { exportUrl } from "../util/installation.ts";
 import { COPIES } from "./own_frames.ts";
 import { stripTypes } from "./strip_types.ts";
 
@@ -24,7 +24,6 @@ import { stripTypes } from "./strip_types.ts";
  * the quote, the quote, and the specifier.
  */
 const SPECIFIER = /(\b(?:from|import)\s*\(?\s*)(["'])([^"'\n]+)\2/g;
-const PACKAGE = "@gyre/node";
 const SCRIPT_FILE = /\.m?[jt]s$/;
 /**
  * Matches a specifier that names a file, such as "./a.ts", "/a.ts" or
@@ -99,12 +98,8 @@ export class Translation {
 
   /** Returns the URL for a specifier; `undefined` leaves it to the runtime. */
   #resolve(specifier: string, parent: string): string | undefined {
-    if (specifier.startsWith(PACKAGE)) {
-      // The simulator's own copy, because it must share classes with the node.
-      const path = EXPORTS[specifier.slice(PACKAGE.length)];
-      return path === undefined ? undefined : moduleUrl(path);
-    }
-    if (!FILE_SPECIFIER.test(specifier)) return undefined;
+    // The library is the simulator's own, because it must share classes with the node.
+    if (!FILE_SPECIFIER.test(specifier)) return exportUrl(specifier);
     const url = new URL(specifier, parent);
     const path = fileURLToPath(url);
     // In projects that tsc compiles, "./a.js" means a.ts.

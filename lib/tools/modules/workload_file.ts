@@ -21,6 +21,7 @@ import {
 import { requireSync } from "../../util/require_sync.ts";
 import { createGuard } from "./guarded_call.ts";
 import { limitFollowUps } from "./limit_follow_ups.ts";
+import { importUserModule } from "./loadable_url.ts";
 import { errorText } from "./own_frames.ts";
 import { WorkloadError } from "./workload_error.ts";
 import { checkMembers } from "./workload_types.ts";
@@ -50,7 +51,7 @@ export async function loadWorkloadFile(
   file: WorkloadFile,
   limitMs?: number,
 ): Promise<Readonly<Record<string, unknown>>> {
-  const module = await import(file.url).catch((error) => {
+  const module = await importUserModule(file.url).catch((error) => {
     const text = errorText(error).replace(AWAITING_FRAMES, "");
     throw new WorkloadError(`it can't be loaded: ${text}`);
   });
@@ -61,7 +62,8 @@ export async function loadWorkloadFile(
     );
   }
   const guard = createGuard(limitMs);
-  const instantiate = () => guard("workload", () => resolveChecked(exported));
+  const instantiate = () =>
+    guard("workload", () => resolveChecked(exported as Workload));
   const first = instantiate(); // reports a missing member before any program is built
   const create = () =>
     adopt(typeof exported === "function" ? instantiate() : first, guard);

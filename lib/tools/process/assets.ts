@@ -1,6 +1,6 @@
 /**
  * Locates, builds and reads assets: large generated files that Gyre needs at
- * run time. The binary and the npm package contain them, and a checkout builds
+ * run time. The binary and the package of the commands contain them, and a checkout builds
  * them on demand.
  */
 import type { Buffer } from "node:buffer";
@@ -11,11 +11,10 @@ import { fileURLToPath } from "node:url";
 import { IS_PACKAGE, IS_SOURCE, LIB_URL } from "../util/installation.ts";
 import { unpack } from "./files.ts";
 
-/**
- * The player of reports, the playground's page, and the npm package's files for
- * `gyre new`.
- */
-export type Asset = "player.txt" | "playground.html" | "package.json.gz";
+/** The two npm packages, each as one packed file. */
+export type PackageAsset = "library.json.gz" | "commands.json.gz";
+/** The player of reports, the playground's page, and the packages for `gyre new`. */
+export type Asset = "player.txt" | "playground.html" | PackageAsset;
 
 /** One of the builds that bring an asset up to date. */
 export interface BuildStep {
@@ -25,29 +24,21 @@ export interface BuildStep {
   total: number;
 }
 
-/**
- * The paths that the npm package contains. The list `files` in a checkout's
- * `package.json` is longer: when npm installs from a git URL, the docs keep
- * their links to source files, so those files are needed too.
- */
-export const PACKAGE_CONTENTS: readonly string[] = [
-  "dist/npm",
-  "docs",
-  "templates",
-  "README.md",
-  "CHANGELOG.md",
-  "CONTRIBUTING.md",
-  "LICENSE",
-  "bench/README.md",
-  "bench/results",
-  "tests/fixtures/verdicts/README.md",
-];
+/** The docs that the package of the commands contains. */
+export const MANUAL: readonly string[] = ["docs", "README.md", "CHANGELOG.md"];
 
-/** The assets that the npm package contains. */
+/** The assets that the package of the commands contains. */
 export const PACKAGE_ASSETS: readonly Asset[] = [
   "player.txt",
   "playground.html",
+  "library.json.gz",
 ];
+
+/** The folder in which the build of each package leaves its modules. */
+const BUILT_FOLDERS: Readonly<Record<PackageAsset, string>> = {
+  "library.json.gz": "dist/npm",
+  "commands.json.gz": "dist/cli",
+};
 
 /** The time limit of a build, which downloads packages the first time. */
 const BUILD_TIMEOUT_MS = 300_000;
@@ -57,7 +48,8 @@ const SHARED_INPUTS = ["deno.json", "lib", "playground", "scripts"];
 const INPUTS: Readonly<Record<Asset, readonly string[]>> = {
   "player.txt": SHARED_INPUTS,
   "playground.html": [...SHARED_INPUTS, "docs"],
-  "package.json.gz": [...SHARED_INPUTS, "package.json", ...PACKAGE_CONTENTS],
+  "library.json.gz": [...SHARED_INPUTS, "package.json", "LICENSE"],
+  "commands.json.gz": [...SHARED_INPUTS, "package.json", "LICENSE", ...MANUAL],
 };
 
 /** Returns the path of an asset. In a checkout, it may not exist yet. */
@@ -68,11 +60,15 @@ export function assetPath(name: Asset): string {
 
 /** Whether a checkout has built an asset since its inputs last changed. */
 export function isCurrent(name: Asset): boolean {
-  // The package's asset also stands for `dist/npm/`, which is built with it.
-  const isPackage = name === "package.json.gz";
-  if (isPackage && !existsSync(inCheckout("dist/npm/gyre.js"))) return false;
+  const isPackage = name === "library.json.gz" || name === "commands.json.gz";
+  if (isPackage && changedAt(builtFolder(name)) === 0) return false;
   const builtAt = changedAt(assetPath(name));
   return INPUTS[name].every((path) => changedAt(inCheckout(path)) <= builtAt);
+}
+
+/** Returns the folder of a checkout that has the built modules of a package. */
+export function builtFolder(name: PackageAsset): string {
+  return inCheckout(BUILT_FOLDERS[name]);
 }
 
 function inCheckout(path: string): string {
@@ -112,18 +108,12 @@ export function readAsset(
       build(step.asset);
     }
   }
+  const path = assetPath(name);
+  if (IS_SOURCE || IS_PACKAGE || existsSync(path)) return readFileSync(path);
   // Each node that the binary runs reads the whole binary. To stay small, the
-  // binary holds the large playground only inside the packed npm package.
-  const isBinary = !IS_SOURCE && !IS_PACKAGE;
-  const isPacked = isBinary && name === "playground.html";
-  return isPacked ? readPackedAsset(name) : readFileSync(assetPath(name));
-}
-
-function readPackedAsset(name: Asset): Buffer {
-  const files = unpack(readAsset("package.json.gz"));
-  const asset = files.get(`dist/npm/lib/assets/${name}`);
-  if (asset === undefined) throw new Error(`this binary lacks ${name}`);
-  return asset;
+  // binary holds the large assets only inside the packed package.
+  const files = unpack(readFileSync(assetPath("commands.json.gz")));
+  return files.get(`lib/assets/${name}`)!;
 }
 
 function announceOnTerminal({ asset }: BuildStep): void {
@@ -135,7 +125,7 @@ function announceOnTerminal({ asset }: BuildStep): void {
  * outdated, they are built first.
  */
 function planBuild(name: Asset): BuildStep[] {
-  const parts = name === "package.json.gz" ? PACKAGE_ASSETS : [];
+  const parts = name === "commands.json.gz" ? PACKAGE_ASSETS : [];
   const assets = [...parts.filter((part) => !isCurrent(part)), name];
   const total = assets.length;
   return assets.map((asset, index) => ({ asset, number: index + 1, total }));

@@ -3,6 +3,8 @@
  * Deno's FFI, or through the Koffi addon in Node.js.
  */
 import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
+import { LIB_URL } from "../util/installation.ts";
 
 /**
  * The type of each function's result, followed by the types of its parameters.
@@ -87,13 +89,12 @@ function createDenoBinder(): Binder | undefined {
 }
 
 /**
- * Loads Koffi, whose build for x86-64 Gyre's npm package ships beside this
- * file.
+ * Loads Koffi, whose build for x86-64 is in the package of the commands.
  */
 function createKoffiBinder(): Binder | undefined {
   try {
     const require = createRequire(import.meta.url);
-    const koffi = require("./koffi.node");
+    const koffi = require(fileURLToPath(new URL("assets/koffi.node", LIB_URL)));
     const library = koffi.load(LIBRARY);
     return (name, result, parameters) =>
       library.func(

@@ -7,7 +7,7 @@ const OWN_URL = import.meta.url;
 const LIB_END = OWN_URL.lastIndexOf("/lib/") + "/lib/".length;
 
 /**
- * The URL of the `lib/` directory. Bundling for the binary moves this code
+ * The URL of the `lib/` directory. Bundling moves this code
  * elsewhere within `lib/`, so a fixed relative path wouldn't work.
  */
 export const LIB_URL: string = OWN_URL.slice(0, LIB_END);
@@ -15,8 +15,13 @@ export const LIB_URL: string = OWN_URL.slice(0, LIB_END);
 /** Whether Gyre runs from its TypeScript sources. */
 export const IS_SOURCE: boolean = OWN_URL.endsWith(".ts");
 
-/** Whether Gyre runs from its npm package. */
-export const IS_PACKAGE: boolean = LIB_URL.endsWith("/dist/npm/lib/");
+/** Whether Gyre runs from the package `@gyre/cli`, and thus neither from its sources nor as a binary. */
+export const IS_PACKAGE: boolean = !IS_SOURCE &&
+  !(globalThis as { Deno?: { build: { standalone: boolean } } }).Deno?.build
+    .standalone;
+
+/** The name of the library's package. */
+export const GYRE_PACKAGE = "@gyre/node";
 
 /**
  * Maps each import subpath of `@gyre/node` ("" for the package itself) to its
@@ -37,4 +42,11 @@ export const EXPORTS: Readonly<Record<string, string>> = {
  */
 export function moduleUrl(path: string): string {
   return `${LIB_URL}${path}${IS_SOURCE ? ".ts" : ".js"}`;
+}
+
+/** Returns the URL of the running Gyre's own module for a specifier such as "@gyre/node/sim". */
+export function exportUrl(specifier: string): string | undefined {
+  if (!specifier.startsWith(GYRE_PACKAGE)) return undefined;
+  const path = EXPORTS[specifier.slice(GYRE_PACKAGE.length)];
+  return path === undefined ? undefined : moduleUrl(path);
 }

@@ -1,12 +1,16 @@
-/** `gyre new` with a made-up package, and the directory in which it creates a project. */
+/** `gyre new` with made-up packages, and the directory in which it creates a project. */
 import { Buffer } from "node:buffer";
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import template from "../../../lib/commands/new/embedded/deno/deno.json" with {
+  type: "json",
+};
 import { main } from "../../../lib/commands/new/main.ts";
-import { ownPackage } from "../../../lib/commands/new/package.ts";
+import { ownPackages } from "../../../lib/commands/new/packages.ts";
 import { linkedProject } from "../../../lib/commands/new/project.ts";
+import { PACKAGE_ASSETS } from "../../../lib/tools/process/assets.ts";
 import {
   type Files,
   pack,
@@ -23,25 +27,6 @@ import {
 import { captureConsole } from "../helpers.ts";
 
 const CLONE = resolve(fileURLToPath(root));
-const WAIT = "deno task --quiet setup --no-wait && ";
-const CONFIG = {
-  imports: { a: "b" },
-  links: ["../.."],
-  exclude: ["store/"],
-  tasks: {
-    setup: { command: "deno run ../../scripts/setup.ts ." },
-    test: { command: `${WAIT}deno test` },
-    gyre: { command: "deno run ../../main.ts" },
-    compile: { command: "" },
-  },
-};
-const TEMPLATES = {
-  "templates/deno/deno.json": JSON.stringify(CONFIG),
-  "templates/deno/gitignore": "store",
-  "templates/deno/deep/skipped.ts": "",
-  "templates/node/package.json": "file:../.. and ../../docs",
-};
-
 const toFiles = (texts: Record<string, string>): Files =>
   new Map(Object.entries(texts).map(([k, text]) => [k, Buffer.from(text)]));
 const toTexts = (files: Files) =>
@@ -49,13 +34,15 @@ const toTexts = (files: Files) =>
 
 async function create(cwd: string, ...args: string[]) {
   using _ = replaced(process, { cwd: () => cwd });
-  const readOwn = (version: string) =>
-    toFiles({ ...TEMPLATES, "old/templates/node/a": "", version });
-  return await runMain((args, self) => main(args, self, readOwn), ...args);
+  const packages = () => ({
+    library: toFiles({ "dist/npm/mod.js": "library" }),
+    commands: join(cwd, "my #1 cli"),
+  });
+  return await runMain((args, self) => main(args, self, packages), ...args);
 }
 
 posixTest(
-  "new: a project for Node.js gets its template, and a copy of the package",
+  "new: a project for Node.js copies only the library, and has the commands as a development dependency",
   async () => {
     const folder = folderWith();
     const { code, stdout } = await create(folder, "a b", "--runtime", "node");
@@ -72,70 +59,74 @@ posixTest(
         "",
         "The node is in node.mjs. README.md explains the other files.",
         "",
-        "The project has its own copy of Gyre in gyre/.",
-        "Commit that folder, and the project works wherever it is cloned.",
+        "The project has its own copy of the library in gyre/. Commit that folder, and",
+        "the node and its tests work wherever the project is cloned. Gyre's commands stay",
+        "on this machine: README.md says how to get them on another one.",
         "",
       ],
     );
-    const files = Object.entries(toTexts(readFiles(folder, ["a b"])))
-      .filter(([path]) => !/gyre\/.*templates/.test(path));
-    assertEquals(Object.fromEntries(files), {
-      "a b/package.json": "file:gyre and gyre/docs",
-      "a b/gyre/version": "0.0.0",
+    assertEquals(toTexts(readFiles(join(folder, "a b"), ["gyre"])), {
+      "gyre/dist/npm/mod.js": "library",
+    });
+    const read = (name: string) =>
+      readFileSync(join(folder, "a b", name), "utf8");
+    const { dependencies, devDependencies } = JSON.parse(read("package.json"));
+    assertEquals(dependencies, { "@gyre/node": "file:gyre" });
+    assertEquals(devDependencies["@gyre/cli"], "file:../my #1 cli");
+    assertStringIncludes(read("README.md"), ": ../my%20%231%20cli/README.md\n");
+    assertStringIncludes(read(".gitignore"), "/node_modules/");
+  },
+);
+
+posixTest(
+  "new: with --copy, deno.json imports from the two packages, and needs no script of a checkout",
+  async () => {
+    const folder = folderWith();
+    await create(folder, "a", "--copy");
+    const { imports, links, exclude, tasks } = JSON.parse(
+      readFileSync(join(folder, "a/deno.json"), "utf8"),
+    );
+    const built = "./gyre/dist/npm";
+    const modules = ["journal", "nats", "sim", "stdio", "testing"]
+      .map((name) => [`@gyre/node/${name}`, `${built}/${name}.js`]);
+    assertEquals(imports, {
+      ...template.imports,
+      "@gyre/node": `${built}/mod.js`,
+      ...Object.fromEntries(modules),
+      "@gyre/node/sim/cli": `${built}/sim_cli.js`,
+      "@gyre/cli/": "../my%20%231%20cli/",
+    });
+    assertEquals([links, exclude], [undefined, [...template.exclude, "gyre/"]]);
+    const commands = Object.entries<{ command: string }>(tasks)
+      .map(([name, { command }]) => [name, command]);
+    assertEquals(Object.fromEntries(commands), {
+      start: "deno run main.ts",
+      test: "deno test",
+      ok: template.tasks.ok.command,
+      sim: "deno run -A @gyre/node/sim/cli --node ./node.ts",
+      gyre: "deno run -A @gyre/cli/gyre.js",
+      compile: "deno compile --output dist/node main.ts",
     });
   },
 );
 
 posixTest(
-  "new: with --copy, deno.json imports from the copy, and needs no script of a checkout",
+  "new: a project in the current folder needs no other one",
   async () => {
-    const folder = folderWith();
-    const { stdout } = await create(folder, ".", "--copy");
+    const { stdout } = await create(folderWith(), ".", "--copy");
     assertEquals(stdout.split("\n")[2], "  cd .");
-    const built = "./gyre/dist/npm";
-    const modules = ["journal", "nats", "sim", "stdio", "testing"]
-      .map((name) => [`@gyre/node/${name}`, `${built}/${name}.js`]);
-    const expected = {
-      imports: {
-        a: "b",
-        "@gyre/node": `${built}/mod.js`,
-        ...Object.fromEntries(modules),
-        "@gyre/node/sim/cli": `${built}/lib/commands/sim/cli.js`,
-      },
-      exclude: ["store/", "gyre/"],
-      tasks: {
-        test: { command: "deno test" },
-        gyre: { command: `deno run -A --config deno.json ${built}/gyre.js` },
-        compile: { command: "deno compile --output dist/node main.ts" },
-      },
-    };
-    assertEquals(
-      readFileSync(join(folder, "deno.json"), "utf8"),
-      `${JSON.stringify(expected, null, 2)}\n`,
-    );
   },
 );
 
 posixTest(
   "new: the tasks of a linked project quote the path to the checkout",
   () => {
-    const checkout = folderWith(TEMPLATES);
-    const moved = `${checkout} $&`;
-    Deno.renameSync(checkout, moved);
-    const path = `..${moved.slice(moved.lastIndexOf("/"))}`;
-    const { "deno.json": config, ...others } = toTexts(
-      linkedProject(join(moved, "../project"), moved),
-    );
-    assertEquals(others, { ".gitignore": "store" });
-    assertEquals(JSON.parse(config!), {
-      ...CONFIG,
-      links: [path],
-      tasks: {
-        ...CONFIG.tasks,
-        setup: { command: `deno run '${path}/scripts/setup.ts' .` },
-        gyre: { command: `deno run '${path}/main.ts'` },
-      },
-    });
+    const files = toTexts(linkedProject("/home/project", "/home/a $&"));
+    const { links, tasks } = JSON.parse(files["deno.json"]!);
+    assertEquals(links, ["../a $&"]);
+    assertStringIncludes(tasks.setup.command, " '../a $&/scripts/setup.ts' .");
+    assertStringIncludes(tasks.gyre.command, " '../a $&/main.ts'");
+    assertStringIncludes(files["README.md"]!, ": ../a%20$&/README.md\n");
   },
 );
 
@@ -177,26 +168,24 @@ posixTest(
 );
 
 posixTest(
-  "new: a checkout that must build its package announces each step",
+  "new: a checkout that must build its packages announces each step",
   () => {
     using printed = captureConsole();
-    const assets = [
-      "player.txt",
-      "playground.html",
-      "package.json.gz",
-    ] as const;
-    const files = ownPackage("1.2.3", (name, announce) => {
+    const assets = [...PACKAGE_ASSETS, "commands.json.gz"] as const;
+    const { library, commands } = ownPackages((name, announce) => {
       assets.forEach((asset, i) =>
-        announce!({ asset, number: i + 1, total: 3 })
+        announce?.({ asset, number: i + 1, total: assets.length })
       );
       return Buffer.from(pack(toFiles({ name })));
     });
-    assertEquals(toTexts(files), { name: "package.json.gz" });
+    assertEquals(toTexts(library), { name: "library.json.gz" });
+    assertEquals(commands, join(CLONE, "dist/cli"));
     assertEquals(printed.lines, [
-      "! Building a copy of Gyre, which takes about a minute. Later projects reuse it.",
-      "! [1/3] Bundling the player for reports …",
-      "! [2/3] Bundling the playground …",
-      "! [3/3] Compiling the library and the commands …",
+      "! Building Gyre's packages, which takes up to a minute. Later projects reuse them.",
+      "! [1/4] Bundling the player for reports …",
+      "! [2/4] Bundling the playground …",
+      "! [3/4] Bundling the library …",
+      "! [4/4] Bundling the commands …",
     ]);
   },
 );

@@ -1,11 +1,9 @@
-/** `gyre new`, for projects that link to this clone. Copies take a build, so new.slow.ts tests them. */
+/** `gyre new`, for projects that link to this clone. copy.process_test.ts tests the others. */
 import { readdirSync, readFileSync } from "node:fs";
-import { extname, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../lib/commands/new/main.ts";
-import { readPackage } from "../../../lib/commands/new/package.ts";
-import { PACKAGE_CONTENTS } from "../../../lib/tools/process/assets.ts";
 import { test } from "../../support/permissions.ts";
 import { root } from "../../support/root.ts";
 import { runMain } from "../../support/run_script.ts";
@@ -31,7 +29,7 @@ test("new: a project links to the clone, and the text says what to do next", () 
         "  deno task test",
         "  deno task sim",
         "",
-        "Without Deno, use npx -y deno@2.9.11 in its place.",
+        "Without Deno, use npx -y deno in its place.",
         "The node is in node.ts. README.md explains the other files.",
         "",
         "The project links to the clone CLONE, and doesn't work without it.",
@@ -83,38 +81,3 @@ test("new: it needs one directory, which is empty and outside the clone", () =>
       "1 gyre new: CLONE/a is inside Gyre's clone: choose a directory beside it, such as ../my-node",
     ]);
   }));
-
-test("new: the package gets its version, and loses links to files that it lacks", () => {
-  const files = Object.fromEntries(
-    PACKAGE_CONTENTS.map((
-      path,
-    ) => [extname(path) || path === "LICENSE" ? path : `${path}/a.md`, ""]),
-  );
-  const readme =
-    "[a](docs/a.md#top) [b](docs) [c](docs/a) [d](tests/d.md) [e](https://e)";
-  const manifest = JSON.stringify({
-    scripts: {},
-    type: "module",
-    name: "gyre",
-  });
-  return inFolder(
-    { ...files, "README.md": readme, "package.json": manifest },
-    (folder) => {
-      const read = readPackage(folder, "1.2.3");
-      assertEquals(
-        String(read.get("README.md")),
-        "[a](docs/a.md#top) [b](docs) c d [e](https://e)",
-      );
-      const fields = {
-        name: "gyre",
-        version: "1.2.3",
-        type: "module",
-        files: PACKAGE_CONTENTS,
-      };
-      assertEquals(
-        String(read.get("package.json")),
-        `${JSON.stringify(fields, null, 2)}\n`,
-      );
-    },
-  );
-});

@@ -15,7 +15,7 @@ const MESSAGES = `
 
 /** Copies the files that `gyre new` needs, and runs their set-up. */
 async function copyCheckout(project: Project, to: string): Promise<void> {
-  const folders = ["lib", "scripts", "templates"];
+  const folders = ["lib", "scripts"];
   for (const name of [...folders, "main.ts", ...CONFIG_FILES]) {
     cpSync(new URL(name, root), `${to}/${name}`, { recursive: true });
   }
@@ -31,7 +31,7 @@ test("new: the tasks of a new project work, also with the documented second node
   assertStringIncludes(stdout, "deno task test");
   assertStringIncludes(stdout, "The project links to the clone ");
   assertStringIncludes(stdout, "--copy");
-  const files = readdirSync(new URL("templates/deno/", root));
+  const files = readdirSync(new URL("lib/commands/new/embedded/deno/", root));
   assertEquals(
     readdirSync(`${project.dir}/${name}`).sort(),
     files.filter((file) => file !== "vendor" && file !== "dist")
@@ -110,12 +110,11 @@ test("new: a linked project needs no registry after the checkout's version chang
   assertStringIncludes(stdout, '"type":"echo_ok"');
 });
 
-/** Replaces `scripts/assets.ts`. Its package has only the templates. */
+/** Replaces `scripts/assets.ts`. Its packages are empty. */
 const QUICK_BUILD = `
-import { pack, readFiles } from "../lib/tools/process/files.ts";
-Deno.mkdirSync("gyre/dist/npm", { recursive: true });
-if (Deno.args[0] === "package.json.gz") Deno.writeTextFileSync("gyre/dist/npm/gyre.js", "");
-Deno.writeFileSync("gyre/dist/" + Deno.args[0], pack(readFiles("gyre", ["templates"])));
+import { pack } from "../lib/tools/process/files.ts";
+for (const name of ["npm", "cli"]) Deno.mkdirSync("gyre/dist/" + name, { recursive: true });
+Deno.writeFileSync("gyre/dist/" + Deno.args[0], pack(new Map()));
 `;
 
 test("new: a checkout announces each step of building a copy on stderr, before the step", async () => {
@@ -125,31 +124,32 @@ test("new: a checkout announces each step of building a copy on stderr, before t
   const create = (...args: string[]) =>
     project.deno(["run", "--quiet", "-A", "gyre/main.ts", "new", ...args]);
   const heading =
-    "Building a copy of Gyre, which takes about a minute. Later projects reuse it.";
+    "Building Gyre's packages, which takes up to a minute. Later projects reuse them.";
 
   const first = await create("first", "--copy");
   assertEquals(first.stderr.trimEnd().split("\n"), [
     heading,
-    "[1/3] Bundling the player for reports …",
-    "[2/3] Bundling the playground …",
-    "[3/3] Compiling the library and the commands …",
+    "[1/4] Bundling the player for reports …",
+    "[2/4] Bundling the playground …",
+    "[3/4] Bundling the library …",
+    "[4/4] Bundling the commands …",
   ]);
   assert(first.stdout.startsWith("Created "), first.stdout);
 
   const second = await create("second", "--runtime=node");
   assertEquals([second.code, second.stderr], [0, ""]);
 
-  // Only the package is outdated now, and its build fails.
-  Deno.removeSync(`${project.dir}/gyre/dist/npm/gyre.js`);
+  // Only the commands are outdated now, and their build fails.
+  Deno.removeSync(`${project.dir}/gyre/dist/cli`);
   Deno.removeSync(`${project.dir}/gyre/scripts/assets.ts`);
   Deno.utimeSync(`${project.dir}/gyre/scripts`, 0, 0);
   const third = await create("third", "--runtime=node");
   const [firstLine, step, error] = third.stderr.split("\n");
   assertEquals(
     [firstLine, step],
-    [heading, "[1/1] Compiling the library and the commands …"],
+    [heading, "[1/1] Bundling the commands …"],
   );
-  assertStringIncludes(String(error), "can't build dist/package.json.gz");
+  assertStringIncludes(String(error), "can't build dist/commands.json.gz");
   assertEquals(third.code, 1);
 });
 

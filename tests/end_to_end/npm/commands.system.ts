@@ -4,10 +4,12 @@
  * `GYRE_BIN` names one. `tests/tools/up/` has the tests of clusters.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { Buffer } from "node:buffer";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { COMMANDS } from "../../../lib/commands/commands.ts";
+import { writeFiles } from "../../../lib/tools/process/files.ts";
 import { seed } from "../../support/form.ts";
 import { type Outcome, outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";
@@ -24,7 +26,7 @@ const binary = Deno.env.get("GYRE_BIN");
 const CHECKOUT: Program = [deno, "run", "--quiet", "-A", main];
 const NPM: Program = [
   node,
-  `${installed}/node_modules/@gyre/node/dist/npm/gyre.js`,
+  `${installed}/node_modules/@gyre/cli/gyre.js`,
 ];
 const SHORT = `--node-count 1 --time-limit 1 --rate 20 --seed ${seed}`.split(
   " ",
@@ -181,6 +183,44 @@ for (const [name, gyre] of Object.entries(BUILT)) {
   });
 }
 
+/** A package that the node imports. Its error keeps its code only if it has the simulator's own class. */
+const HELPER = `import { RpcError } from "@gyre/node";
+export function refuse() { throw new RpcError(11, "later"); }`;
+
+for (const [runtime, start] of Object.entries({
+  "Node.js": [node],
+  Deno: [deno, "run", "-A"],
+})) {
+  Deno.test(`${runtime}: sim --node shares its classes with the packages that a node imports`, async () => {
+    const helper = join(installed, "node_modules/helper");
+    writeFiles(
+      helper,
+      new Map([
+        [
+          "package.json",
+          Buffer.from(
+            '{ "name": "helper", "type": "module", "exports": "./mod.js" }',
+          ),
+        ],
+        ["mod.js", Buffer.from(HELPER)],
+      ]),
+    );
+    Deno.writeTextFileSync(
+      join(installed, "refuses.mjs"),
+      `import { refuse } from "helper";
+      export const setUp = (node) => node.on("echo", ({ body: { echo } }) =>
+        echo.endsWith(" 1") ? refuse() : { echo });`,
+    );
+    const args = "sim 1 --node refuses.mjs --seed 1 --ops 10 --faults none"
+      .split(" ");
+    const [program, ...flags] = start;
+    const { stdout } = await outcome([program!, ...flags, NPM[1]!, ...args], {
+      cwd: installed,
+    });
+    assertStringIncludes(stdout, "was refused with error 11: later");
+  });
+}
+
 Deno.test("npm: new creates a project for Deno that passes its checks", async () => {
   await using project = new Project();
   await succeed([...NPM, "new", "my node", "--runtime=deno"], project.dir);
@@ -203,27 +243,36 @@ Deno.test("npm: new creates a project for Node.js that passes its checks", async
   const sim = await succeed([npm, "run", "sim", "--", "--seed", "1"], dir);
   assertStringIncludes(sim, "\npass; ");
   assert(existsSync(`${dir}/.gitignore`));
-  assert(existsSync(`${dir}/gyre/docs/nodes/first-node.md`));
+  assert(existsSync(`${dir}/node_modules/@gyre/cli/docs/nodes/first-node.md`));
   const test = ["test", "1", ...SHORT, "--bin", node, "--", `${dir}/main.js`];
   assertStringIncludes(await succeed([...NPM, ...test], dir), "passed");
 });
 
-/** Returns the files of a new project by their paths, without source maps. */
+/** Returns the files of a new project by their paths, and those of the commands to which it refers. */
 async function newFiles(gyre: Program, runtime: string) {
   await using project = new Project();
-  await succeed(
-    [...gyre, "new", "my node", `--runtime=${runtime}`],
-    project.dir,
-  );
-  return new Map(
-    [...textsIn(project.dir)].filter(([path]) => !path.endsWith(".map")),
-  );
+  const args = ["new", "my node", `--runtime=${runtime}`];
+  const env = { XDG_CACHE_HOME: join(project.dir, "cache") };
+  const { code, stderr } = await outcome([...gyre, ...args], {
+    cwd: project.dir,
+    env,
+  });
+  assertEquals(code, 0, stderr);
+  const dir = join(project.dir, "my node");
+  const files = textsIn(dir);
+  const [, path] = /^\[gyre\]: (.*)\/README\.md$/m.exec(
+    files.get("README.md")!,
+  )!;
+  for (const [name, text] of files) {
+    files.set(name, text.replaceAll(path!, "CLI"));
+  }
+  return { files, commands: textsIn(join(dir, path!)) };
 }
 
 // A checkout's project for Deno is checked by `tests/end_to_end/projects.system.ts`.
 Deno.test("new creates the same projects from a checkout and the binary", async () => {
   const forNode = await newFiles(NPM, "node");
-  assert(forNode.has(join("my node", "main.js")));
+  assert(forNode.files.has("main.js") && forNode.commands.has("gyre.js"));
   assertEquals(await newFiles(CHECKOUT, "node"), forNode);
   if (binary === undefined) return;
   assertEquals(await newFiles([binary], "node"), forNode);

@@ -1,8 +1,8 @@
-/** A temporary project that has installed the npm package. */
+/** A temporary project that has installed both npm packages. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
+import { writeArchives } from "../../support/archives.ts";
 import { outcome } from "../../support/outcome.ts";
-import { root } from "../../support/root.ts";
 import { succeed } from "../../support/succeed.ts";
 
 /** `GYRE_NODE` overrides the Node.js in PATH. */
@@ -28,20 +28,9 @@ addEventListener(
   "unload",
   () => Deno.removeSync(installed, { recursive: true }),
 );
-/** The package's archive. `GYRE_PACKAGE` names one that is built already. */
-export const archive: string = Deno.env.get("GYRE_PACKAGE") ??
-  `${installed}/package.tgz`;
+export const archives: { library: string; commands: string } =
+  await writeArchives(installed);
 
-if (!Deno.env.has("GYRE_PACKAGE")) {
-  await succeed([
-    Deno.execPath(),
-    "run",
-    "-A",
-    "scripts/npm.ts",
-    "--output",
-    archive,
-  ], root);
-}
 Deno.writeTextFileSync(
   `${installed}/package.json`,
   JSON.stringify({ private: true, type: "module" }),
@@ -52,7 +41,7 @@ await succeed(
     "install",
     "--no-audit",
     "--no-fund",
-    archive,
+    ...Object.values(archives),
     "typescript@7.1.2",
     "@types/node@26",
   ],

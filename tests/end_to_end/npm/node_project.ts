@@ -1,9 +1,8 @@
-/** Makes dist/node: the programs of the end-to-end tests for Node.js, which use the npm package that `deno task npm` made. */
+/** Makes dist/node: the programs of the end-to-end tests for Node.js, which use the npm packages that `deno task npm` made. */
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
-// deno-lint-ignore no-import-prefix -- not in deno.json, so that only this script downloads it
-import ts from "npm:typescript@6.0.3";
 import config from "../../../deno.json" with { type: "json" };
+import { stripTypes } from "../../../lib/tools/modules/strip_types.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const dir = join(root, "dist/node");
@@ -19,13 +18,7 @@ const Deno = { args: process.argv.slice(2), exit: process.exit };
 
 /** Translates a program for Node.js. It imports the package, and uses its line splitter. */
 function translate(code: string): string {
-  const { outputText } = ts.transpileModule(code, {
-    compilerOptions: {
-      module: ts.ModuleKind.ESNext,
-      target: ts.ScriptTarget.ES2022,
-    },
-  });
-  const program = outputText
+  const program = stripTypes(code)
     .replace(/^import .* from "@std\/streams.*\n/m, "")
     .replaceAll("new TextLineStream()", "undefined");
   return PRELUDE + Object.entries(config.exports).reduce(
@@ -52,6 +45,7 @@ const { success, stderr } = await new Deno.Command(npm, {
     "--no-fund",
     "--force",
     join(root, `dist/gyre-node-${config.version}.tgz`),
+    join(root, `dist/gyre-cli-${config.version}.tgz`),
   ],
   cwd: dir,
   stdin: "null",
@@ -64,7 +58,7 @@ if (!success) {
 }
 Deno.writeTextFileSync(
   join(dir, "main.mjs"),
-  'import "./node_modules/@gyre/node/dist/npm/gyre.js";\n',
+  'import "./node_modules/@gyre/cli/gyre.js";\n',
 );
 for (const program of PROGRAMS) {
   const name = basename(program).replace(/ts$/, "mjs");

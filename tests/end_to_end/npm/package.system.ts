@@ -1,18 +1,20 @@
 /**
- * The npm package, installed into empty projects as an archive, a git URL and a
- * folder, and used in Node.js and Chromium. `deno task verify packages` runs it.
+ * The npm packages, installed into empty projects from archives, Git URLs and
+ * folders, and used in Node.js and Chromium. `deno task verify packages` runs them.
  */
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import config from "../../../deno.json" with { type: "json" };
 import { hasBrowser, launch } from "../../support/browser.ts";
 import { outcome } from "../../support/outcome.ts";
 import { exportAll, LOOSEST, STRICTEST } from "../../support/consumer.ts";
+import { Project } from "../../support/project.ts";
+import { SAMPLES } from "../../support/samples.ts";
 import { succeed } from "../../support/succeed.ts";
 import { everywhere } from "./everywhere.js";
 import {
-  archive as file,
+  archives,
   installed as project,
   node,
   npm,
@@ -50,55 +52,139 @@ function types(lines: string): string[] {
   return lines.trim().split("\n").map((line) => JSON.parse(line).body.type);
 }
 
-/** The compiled files of the package that a project has installed, by path. */
-function compiled(dir: string): Map<string, string> {
-  return textsIn(join(dir, "node_modules/@gyre/node/dist/npm"));
+/** The files of a package that a project has installed, by path. */
+function filesOf(name: string, dir: string = project): Map<string, string> {
+  return textsIn(Deno.realPathSync(join(dir, "node_modules/@gyre", name)));
 }
 
-Deno.test("the package has no dependencies, and the name and version of the JSR package", () => {
-  assertEquals(manifest.dependencies, undefined);
-  assertEquals(manifest.name, config.name);
-  assertEquals(manifest.version, config.version);
+/** The names of the files of `@gyre/cli`, without the hashes, which depend on the folder of the build. */
+function namesOfCommands(dir: string): string[] {
+  return [...filesOf("cli", dir).keys()]
+    .map((name) => name.replace(/-[A-Z\d]{8}\.js$/, "")).sort();
+}
+
+/** The exercise's node, from the library alone. */
+const REAPER = `import { callbacks } from "@gyre/node";
+import { run } from "@gyre/node/stdio";
+process.exit(await run(callbacks));`;
+
+/** Runs both samples with each package, and lets the commands test the library's node. */
+async function assertSolvesExercise(dir: string): Promise<void> {
+  Deno.writeTextFileSync(join(dir, "reaper.mjs"), REAPER);
+  for (const { input, expected } of SAMPLES) {
+    assertEquals(
+      await succeed([node, "reaper.mjs", "--first-msg-id=0"], dir, input),
+      expected,
+    );
+    assertEquals(await succeed([npx, "--no", "gyre"], dir, input), expected);
+  }
+  const test = "--no gyre test -w callbacks --seed 1 --bin reaper.mjs";
+  assertStringIncludes(
+    await succeed([npx, ...test.split(" ")], dir),
+    "Valid: ",
+  );
+}
+
+Deno.test("the packages have no dependencies, and Gyre's version", () => {
+  for (const name of ["node", "cli"]) {
+    const { dependencies, version } = JSON.parse(
+      filesOf(name).get("package.json")!,
+    );
+    assertEquals([dependencies, version], [undefined, config.version]);
+  }
 });
 
+Deno.test("the library has at most 3 MB, and no command", () => {
+  const bytes = [...filesOf("node").values()]
+    .reduce((sum, text) => sum + new TextEncoder().encode(text).length, 0);
+  assert(bytes <= 3_000_000, `it has ${bytes} bytes`);
+  assertEquals(manifest.bin, undefined);
+});
+
+Deno.test("the library has the entry point sim/cli, which needs the commands", async () => {
+  const sim = [
+    node,
+    "--input-type=module",
+    "-e",
+    'import "@gyre/node/sim/cli"',
+    "-",
+    "--help",
+  ] as const;
+  assertStringIncludes(await succeed(sim, project), "gyre sim");
+  await using alone = new Project();
+  await succeed(
+    [npm, "install", "--no-audit", "--no-fund", archives.library],
+    alone.dir,
+  );
+  const { code, stderr } = await outcome(sim, { cwd: alone.dir });
+  assertStringIncludes(stderr, "can't load the package @gyre/cli");
+  assertEquals(code, 2);
+});
+
+Deno.test("installed from their archives, the packages solve and test the exercise", () =>
+  assertSolvesExercise(project));
+
+// npm clones it, so this tests the last commit.
+const COMMIT = (await succeed(["git", "rev-parse", "HEAD"])).trim();
+const GIT_URL = `git+${pathToFileURL(root).href.replace(/\/$/, "")}`;
+
 for (
-  const [name, source] of Object.entries({
-    // npm clones it, so this tests the last commit.
-    "a git URL": `git+${pathToFileURL(root).href.replace(/\/$/, "")}`,
-    "a folder": root,
+  const [name, sources] of Object.entries({
+    "Git URLs": [GIT_URL, `${GIT_URL}#${COMMIT}::path:scripts/cli`],
+    "folders": [root, join(root, "dist/cli")],
   })
 ) {
-  Deno.test(`${name} installs the same package, with its command and its modules`, async () => {
-    const dir = Deno.makeTempDirSync({ prefix: "gyre-npm-" });
-    try {
-      await succeed([npm, "install", "--no-audit", "--no-fund", source], dir);
-      assertEquals(compiled(dir), compiled(project));
-      const lines = await succeed([npx, "gyre", "echo"], dir, INIT + ECHO);
-      assertEquals(types(lines), ["init_ok", "echo_ok"]);
-      const code = entries.filter((entry) => entry !== "./sim/cli")
-        .map((entry) => `await import("@gyre/node${entry.slice(1)}");`);
-      await succeed([node, "--input-type=module", "-e", code.join("\n")], dir);
-      await succeed([npm, "install", "--no-audit", "--no-fund", ...NATS], dir);
-      // A server that never replies shows that the client has been loaded.
-      using silent = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-      const server = `127.0.0.1:${silent.addr.port}`;
-      const ask = [npx, "gyre", "ask", "--nats", server, "n1", "echo"] as const;
-      const { stderr } = await outcome(ask, { cwd: dir });
-      assertStringIncludes(
-        stderr,
-        `NATS server at ${server}: it doesn't answer`,
+  Deno.test(`${name} install the same packages`, async () => {
+    await using other = new Project();
+    const { dir } = other;
+    await succeed([npm, "install", "--no-audit", "--no-fund", ...sources], dir);
+    assertEquals(namesOfCommands(dir), namesOfCommands(project));
+    assertEquals(filesOf("node/dist/npm", dir), filesOf("node/dist/npm"));
+    if (name === "Git URLs") {
+      assertEquals(
+        [...filesOf("node", dir).keys()],
+        [...filesOf("node").keys()],
       );
-    } finally {
-      Deno.removeSync(dir, { recursive: true });
     }
+    await assertSolvesExercise(dir);
   });
 }
 
-Deno.test("the package has the text of Koffi's licence", () => {
-  const [, text] = [...compiled(project)].find(([path]) =>
-    /koffi.*\.txt$/.test(path)
-  )!;
-  assertStringIncludes(text, "Permission is hereby granted");
+Deno.test("the commands contain their client for NATS", async () => {
+  // A server that never replies shows that the client has been loaded.
+  using silent = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const server = `127.0.0.1:${silent.addr.port}`;
+  const ask = [npx, "gyre", "ask", "--nats", server, "n1", "echo"] as const;
+  assertStringIncludes(
+    (await outcome(ask, { cwd: project })).stderr,
+    `NATS server at ${server}: it doesn't answer`,
+  );
+});
+
+Deno.test("the library loads the project's client for NATS", async () => {
+  write(
+    "nats.js",
+    `import { Node } from "@gyre/node";
+import { connect } from "@gyre/node/nats";
+await connect(new Node(), { server: process.argv[2], id: "n1", nodeIds: ["n1"] });`,
+  );
+  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const args = ["nats.js", `127.0.0.1:${listener.addr.port}`];
+  const { stderr } = await outcome([node, ...args], { cwd: project });
+  assertStringIncludes(stderr, "the NATS client is missing");
+  await succeed([npm, "install", "--no-audit", "--no-fund", ...NATS], project);
+  await using child = new Deno.Command(node, { args, cwd: project }).spawn();
+  const first = await Promise.race([listener.accept(), child.status]);
+  assert("close" in first, "the node has ended instead of connecting");
+  first.close();
+});
+
+Deno.test("the packages have the text of Koffi's licence beside its code", () => {
+  assert(filesOf("cli").has(join("lib", "assets", "koffi.node")));
+  assertStringIncludes(
+    filesOf("cli").get("NOTICE")!,
+    "Permission is hereby granted",
+  );
 });
 
 Deno.test("npx gyre prints the same help and errors as main.ts", async () => {
@@ -119,7 +205,7 @@ Deno.test("npx gyre --journal creates the directory", async () => {
   assertEquals(Deno.statSync(`${project}/journal`).isDirectory, true);
 });
 
-Deno.test("the package has all exports", () => {
+Deno.test("the library has all exports", () => {
   assertEquals(
     entries.toSorted(),
     Object.keys(config.exports).sort(),
@@ -127,16 +213,25 @@ Deno.test("the package has all exports", () => {
 });
 
 Deno.test("publint finds no problems", async () => {
-  const said = await succeed(
-    [npx, "-y", "publint@0.3.25", "run", file, "--strict"],
-    project,
-  );
-  assertStringIncludes(said, "All good!");
+  for (const archive of Object.values(archives)) {
+    const publint = [
+      npx,
+      "-y",
+      "publint@0.3.25",
+      "run",
+      archive,
+      "--strict",
+    ] as const;
+    assertStringIncludes(await succeed(publint, project), "All good!");
+  }
 });
 
 Deno.test("arethetypeswrong finds no problems", async () => {
   const attw = "@arethetypeswrong/cli@0.18.6";
-  await succeed([npx, "-y", attw, file, "--profile", "esm-only"], project);
+  await succeed(
+    [npx, "-y", attw, archives.library, "--profile", "esm-only"],
+    project,
+  );
 });
 
 for (

@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { findProgram } from "../../../lib/tools/process/find_program.ts";
 import { isWindows } from "../../../lib/tools/system/system.ts";
 import { quoted } from "../../../lib/tools/util/shell.ts";
+import { writeArchives } from "../../support/archives.ts";
 import { type Outcome, outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";
 
@@ -34,7 +35,7 @@ export class Learner {
     this.gyre = host === "Deno" ? "gyre" : "npx gyre";
     this.#words = host === "Deno"
       ? [Deno.execPath(), "run", "-A", join(CHECKOUT, "main.ts")]
-      : ["node", join(this.home, "node_modules/@gyre/node/dist/npm/gyre.js")];
+      : ["node", join(this.home, "node_modules/@gyre/cli/gyre.js")];
     cpSync(new URL("nodes", import.meta.url), this.solutions, {
       recursive: true,
     });
@@ -52,14 +53,12 @@ export class Learner {
     };
   }
 
-  /** Installs Gyre as the docs say. `GYRE_PACKAGE` names an npm package that is built already. */
+  /** Installs Gyre as the docs say. */
   async install(): Promise<void> {
     if (this.#host === "Deno") {
       return await task("install", "--dir", join(this.home, "bin"));
     }
-    const built = Deno.env.get("GYRE_PACKAGE");
-    const archive = built ?? join(this.home, "gyre.tgz");
-    if (built === undefined) await task("npm", "--output", archive);
+    const { commands } = await writeArchives(this.home);
     this.write("../package.json", "{}");
     // The package needs no other one.
     const { code, stderr } = await outcome(
@@ -68,7 +67,7 @@ export class Learner {
         "install",
         "--offline",
         "--legacy-peer-deps",
-        archive,
+        commands,
       ],
       { cwd: this.home },
     );

@@ -1,5 +1,5 @@
-/** The checks of the binary, the npm package and users' projects, and of other runtimes. */
-import { BINARY, type Checks, PACKAGE, tests } from "../check.ts";
+/** The checks of the binary, the npm packages and users' projects, and of other runtimes. */
+import { BINARY, type Checks, tests } from "../check.ts";
 
 const END_TO_END = [
   "end_to_end/node/binary.process_test",
@@ -22,12 +22,15 @@ const MAIN_CASES = [
 export const PACKAGES: Checks = {
   "packages": {
     does:
-      "what a release publishes: the npm package, the binaries' archives, and the JSR package; after build",
+      "what a release publishes: the two npm packages, and the binaries' archives; after build",
     commands: [
       {
         full: tests("end_to_end/npm/package.system"),
         shortTests: [
-          "the package has",
+          "the packages have",
+          "the library has",
+          "their archives",
+          "client for NATS",
           "Node.js: ",
           "Chromium: ",
           "strictest",
@@ -35,15 +38,12 @@ export const PACKAGES: Checks = {
           "(npm|binary): -w loads",
           "embedded files",
         ],
-        reuses: { ...BINARY, ...PACKAGE },
+        reuses: BINARY,
       },
       {
         full: tests("scripts/release.system"),
         // The command above runs the binary's commands.
         shortTests: ["a build ", "is compressed", "the trial fails"],
-      },
-      {
-        full: "publish --dry-run --no-check --allow-dirty",
       },
     ],
   },
@@ -69,7 +69,6 @@ export const PACKAGES: Checks = {
           "wrapper",
           "no process is left",
         ],
-        reuses: PACKAGE,
         isPortable: true,
         coveredBy: "the checks packages and guide",
       },
@@ -86,9 +85,8 @@ export const PACKAGES: Checks = {
       {
         full: tests(
           "end_to_end/projects.system",
-          "end_to_end/npm_script.system",
         ),
-        shortTests: ["loosest", "strictest", "binary", "npm test "],
+        shortTests: ["loosest", "strictest", "binary"],
         isPortable: true,
       },
       {

@@ -36,9 +36,10 @@ function checkoutWith(times: Record<string, number>) {
 const BUILT = {
   "dist/player.txt": 5,
   "dist/playground.html": 5,
-  "dist/package.json.gz": 5,
-  "dist/npm/gyre.js": 5,
+  "dist/library.json.gz": 5,
+  "dist/commands.json.gz": 5,
 };
+const FOLDERS = { "dist/npm/mod.js": 5, "dist/cli/gyre.js": 5 };
 
 test("an asset is current until one of its own inputs changes", () => {
   const current = (times: Record<string, number>) => {
@@ -58,11 +59,11 @@ test("an asset is current until one of its own inputs changes", () => {
   }
 });
 
-test("the package is built after its outdated parts, and each step is announced first", () => {
+test("the commands are built after their outdated parts, and each step is announced first", () => {
   const firstStep = (times: Record<string, number>) => {
-    using _ = checkoutWith({ ...BUILT, ...times });
+    using _ = checkoutWith({ ...BUILT, ...FOLDERS, ...times });
     try {
-      readAsset("package.json.gz", (step) => {
+      readAsset("commands.json.gz", (step) => {
         throw step; // before the build starts
       });
     } catch (step) {
@@ -70,7 +71,7 @@ test("the package is built after its outdated parts, and each step is announced 
     }
   };
   assertEquals(firstStep({ "README.md": 6 }), {
-    asset: "package.json.gz",
+    asset: "commands.json.gz",
     number: 1,
     total: 1,
   });
@@ -82,28 +83,26 @@ test("the package is built after its outdated parts, and each step is announced 
   assertEquals(firstStep({ "lib/a.ts": 6 }), {
     asset: "player.txt",
     number: 1,
-    total: 3,
+    total: 4,
   });
 });
 
-test("the package is outdated after a change to any of its files", () => {
-  const isCurrentWith = (times: Record<string, number>) => {
-    using _ = checkoutWith({ "dist/package.json.gz": 5, ...times });
-    return isCurrent("package.json.gz");
+test("a package is outdated after a change to one of its files, or without its folder", () => {
+  const current = (times: Record<string, number>, hasFolders = true) => {
+    using _ = checkoutWith({
+      ...BUILT,
+      ...hasFolders && FOLDERS,
+      ...times,
+    });
+    return [isCurrent("library.json.gz"), isCurrent("commands.json.gz")];
   };
-  for (
-    const path of [
-      "package.json",
-      "LICENSE",
-      "CONTRIBUTING.md",
-      "templates/a",
-      "bench/README.md",
-      "bench/results/a",
-      "dist/npm/a",
-      "tests/fixtures/verdicts/README.md",
-    ]
-  ) {
-    assertEquals(isCurrentWith({ [path]: 6 }), false, path);
+  assertEquals(current({ "tests/a.ts": 6 }), [true, true]);
+  assertEquals(current({}, false), [false, false]);
+  for (const path of ["package.json", "LICENSE", "lib/a.ts"]) {
+    assertEquals(current({ [path]: 6 }), [false, false], path);
+  }
+  for (const path of ["README.md", "CHANGELOG.md", "docs/a.md"]) {
+    assertEquals(current({ [path]: 6 }), [true, false], path);
   }
 });
 

@@ -74,7 +74,7 @@ export class Links {
   /** The messages that involve no client, only nodes and services. */
   readonly internal: TracedMessage[] = [];
   /** The ids of the senders and receivers of internal messages. */
-  readonly internalIds = new Set<string>();
+  readonly internalIds: Set<string> = new Set();
   readonly history: readonly HistoryEntry[];
   readonly dataKind: DataKind | undefined;
   readonly facts: RunFacts;
@@ -197,7 +197,7 @@ export class Links {
    * Whether a fault, such as a crash or a pause, affected a node between
    * `fromMs` and `untilMs`, exclusive.
    */
-  hadFault(node: string, fromMs: number, untilMs = Infinity): boolean {
+  hadFault(node: string, fromMs: number, untilMs: number = Infinity): boolean {
     const overlapsPeriod = (fault: TracedFault) =>
       fault.fromMs < untilMs && fault.untilMs > fromMs;
     return this.faults.some((fault) =>

@@ -150,7 +150,7 @@ function toWrongCountFinding(
  * enough. With faults or latency, the checker wouldn't know when a reply
  * reaches its node.
  */
-export const CALLBACKS_FLAGS = {
+export const CALLBACKS_FLAGS: { defaults: string[]; refused: string[] } = {
   defaults: ["--nodes=n1", "--time-limit=7", "--rate=20"],
   refused: ["nemesis", "latency"],
 };

@@ -6,9 +6,10 @@ import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { anyOf } from "../../util/any_of.ts";
+import { GYRE_PACKAGE } from "../../util/installation.ts";
 import type { Launch } from "../runtime.ts";
 import { textOf } from "../shared/folders.ts";
-import { GYRE_PACKAGE, hasGyreManifest, pathOf } from "../shared/own_files.ts";
+import { hasGyreManifest, pathOf } from "../shared/own_files.ts";
 import {
   DENO_MANIFESTS,
   findInstalled,

@@ -3,13 +3,9 @@
  * each stack has allocated. Each stack is reduced to a site: the function that
  * the memory is attributed to.
  */
+import { GYRE_PACKAGE } from "../../util/installation.ts";
 import { ANONYMOUS, type ProbeLine, type Site } from "../runtime.ts";
-import {
-  GYRE_PACKAGE,
-  isGyreFile,
-  isOwnFile,
-  pathOf,
-} from "../shared/own_files.ts";
+import { isGyreFile, isOwnFile, pathOf } from "../shared/own_files.ts";
 
 /** Captures the number of bytes, and the stack as JSON. */
 const STACK_LINE = /gyre-heap\t(\d+)\t(\[.*\])$/;

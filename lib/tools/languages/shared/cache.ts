@@ -136,7 +136,8 @@ function trimSavedBuilds(): void {
   }
 }
 
-function cacheFolder(name: string): string {
+/** Creates a folder in Gyre's cache, and returns its path. */
+export function cacheFolder(name: string): string {
   const caches = process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache");
   const folder = resolve(caches, "gyre", name);
   mkdirSync(folder, { recursive: true });

@@ -6,12 +6,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { anyOf } from "../../util/any_of.ts";
 import { memoized } from "../../../util/memoized.ts";
-import { LIB_URL } from "../../util/installation.ts";
+import { GYRE_PACKAGE, LIB_URL } from "../../util/installation.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { ancestorsOf, textOf } from "./folders.ts";
 
-/** The name of Gyre's package. */
-export const GYRE_PACKAGE = "@gyre/node";
 /** Matches a URL on the web. */
 const WEB_URL = /^https?:/;
 /** Matches the folders in which package managers keep other people's code. */

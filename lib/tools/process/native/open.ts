@@ -11,9 +11,6 @@ import type { Guests } from "../guest.ts";
 import { MachineError, type Pace } from "../machine.ts";
 import type { TracerOptions } from "./trace_settings.ts";
 
-/** The npm package that users of Node.js are told to run Gyre with. */
-const DENO = "deno@2.9.11";
-
 type Tracer = typeof import("./traced_guests.ts");
 
 /** An obstacle to running native programs in virtual time on this machine. */
@@ -81,7 +78,7 @@ export function findLackOfHost(
     const main = quoted(fileURLToPath(new URL("../gyre.js", LIB_URL)));
     return {
       reason: "virtual time needs Deno for native programs",
-      step: `replace npx gyre with npx -y ${DENO} run -A ${main}`,
+      step: `replace npx gyre with npx -y deno run -A ${main}`,
     };
   }
   return undefined;

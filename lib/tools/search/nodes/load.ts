@@ -1,4 +1,5 @@
 /** Loads a user's module for `--node`. */
+import { importUserModule } from "../../modules/loadable_url.ts";
 import { pathToFileURL } from "node:url";
 import type { SimulationOptions } from "../../../testing/sim/mod.ts";
 
@@ -26,7 +27,9 @@ export function toModuleUrl(node: string): string {
  * @throws {Error} The module can't be loaded, or has no such function.
  */
 export async function load(url: string): Promise<NodeModule> {
-  const module = await import(url);
+  const module = await importUserModule(url) as Partial<NodeModule> & {
+    default?: NodeModule["setUp"];
+  };
   const setUp = module.setUp ?? module.default;
   const { workload, crashes } = module;
   if (typeof setUp === "function") return { setUp, workload, crashes };

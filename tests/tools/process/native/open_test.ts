@@ -31,7 +31,7 @@ Deno.test("native programs need Deno on Linux for x86-64", () => {
   match(lack({ platform: "darwin" })!.reason, /on darwin x64$/);
   const { reason, step } = lack({ versions: {} })!;
   assertEquals(reason, "virtual time needs Deno for native programs");
-  match(step, /^replace npx gyre with npx -y deno@[\d.]+ run -A .*gyre\.js/);
+  match(step, /^replace npx gyre with npx -y deno run -A .*gyre\.js/);
 });
 
 Deno.test("native programs need FFI, glibc, and a kernel that allows tracing", () => {
