@@ -6,6 +6,7 @@
 import { assertStringIncludes } from "@std/assert";
 import { join, posix, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { isFull } from "../support/form.ts";
 import {
   compileOptions,
   hasOfficialRuntime,
@@ -46,9 +47,9 @@ function task({ dir }: Project, line: string): Promise<string> {
   return succeed([Deno.execPath(), "task", ...line.split(" ")], dir, INPUT);
 }
 
-async function assertTasksWork(project: Project): Promise<void> {
-  // "ok" includes "test".
-  assertStringIncludes(await task(project, "ok"), "3 passed | 0 failed");
+/** @param tests The task that runs the project's tests. */
+async function assertTasksWork(project: Project, tests: string): Promise<void> {
+  assertStringIncludes(await task(project, tests), "3 passed | 0 failed");
   assertStringIncludes(await task(project, "sim --seed 1"), "\npass; ");
   assertStringIncludes(await task(project, "start"), "init_ok");
   await task(project, `gyre ${TEST} --bin ./main.ts`);
@@ -65,7 +66,8 @@ Deno.test("a released project for Deno works with a link to this checkout", asyn
   const checkout = relative(project.dir, fileURLToPath(root));
   const config = project.read("deno.json").replaceAll("../gyre", checkout);
   project.write("deno.json", config);
-  await assertTasksWork(project);
+  // The same files are type checked with a copy, and the library's by projects.system.ts.
+  await assertTasksWork(project, isFull ? "ok" : "test --no-check");
   await assertCompiles(project, await compileOptions());
 });
 
@@ -79,7 +81,7 @@ Deno.test("a released project for Deno works with a new copy", async () => {
   }
   config.tasks.gyre.command = "deno run -A @gyre/cli/gyre.js";
   project.write("deno.json", `${JSON.stringify(config, null, 2)}\n`);
-  await assertTasksWork(project);
+  await assertTasksWork(project, "ok");
   // The task of a copy is a plain `deno compile`, which has no other runtime.
   if (await hasOfficialRuntime()) await assertCompiles(project);
 });
