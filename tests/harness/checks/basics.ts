@@ -1,6 +1,7 @@
 /** The checks that need only Deno and npm. */
 import { OLD_DENO } from "../../support/npm_program.ts";
 import { AS_TYPED, type Checks, tests } from "../check.ts";
+import { FURTHER_GROUPS } from "../groups/members.ts";
 
 const ORDINARY_SHELL =
   "On Linux, it runs on a terminal, with only HOME, PATH, TERM and the settings for registries and certificates. It fails if Deno asks for a permission.";
@@ -62,6 +63,8 @@ export const BASICS: Checks = {
     commands: [
       {
         full: `${AS_TYPED} deno test`,
+        // The check types has the same files, and the check tests runs them without permissions.
+        short: `${AS_TYPED} deno test --no-check --filter=sample`,
         isPortable: true,
       },
       {
@@ -78,10 +81,16 @@ export const BASICS: Checks = {
 /** These use all cores themselves. */
 export const TESTS: Checks = {
   "tests": {
-    does: "deno task test; the full form has more seeds, and fresh ones",
-    details: ORDINARY_SHELL,
-    full: `${AS_TYPED} npx task test`,
-    isPortable: true,
+    does: "all fast tests; the full form has more seeds, and fresh ones",
+    details:
+      `It runs the README's deno task test, and then the tests that --all adds. ${ORDINARY_SHELL}`,
+    commands: [
+      { full: `${AS_TYPED} npx task test`, isPortable: true },
+      {
+        full: `${AS_TYPED} deno task test ${FURTHER_GROUPS.join(" ")}`,
+        isPortable: true,
+      },
+    ],
   },
   "slow": {
     does: "the tests that need only Deno, but many processes or long runs",

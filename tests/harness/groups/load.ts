@@ -2,26 +2,24 @@
  * Loads test files in groups. The files of a group share an isolate, so that modules
  * are loaded, and compiled by V8, once instead of for each file.
  */
-import { root } from "../../support/root.ts";
 import { filesLike } from "../../support/files.ts";
+import { root } from "../../support/root.ts";
+import { type Group, groupOf } from "./members.ts";
 
-/** The groups, which take about equally long. The first match counts. */
-export const GROUPS = {
-  tools: /^tests\/tools\/(?!leaks)/,
-  simulator: /^tests\/(testing|protocols)\//,
-  programs: /^tests\/(commands|end_to_end|scripts)\//,
-  library: /./,
-};
+/** Returns the URLs of a group's test files. */
+export function urlsIn(group: Group): string[] {
+  return filesLike(/_test\.ts$/, "tests/")
+    .filter((path) => groupOf(path) === group)
+    .map((path) => new URL(path, root).href);
+}
 
 /**
- * Registers the tests of a group.
- *
- * @param group Its name.
+ * Registers the tests of a group. One module imports all its files, because Deno
+ * copies its whole module graph for each `import()` of a new module.
  */
-export async function load(group: keyof typeof GROUPS): Promise<void> {
-  for (const path of filesLike(/_test\.ts$/, "tests/")) {
-    const [name] = Object.entries(GROUPS)
-      .find(([, pattern]) => pattern.test(path))!;
-    if (name === group) await import(new URL(path, root).href);
-  }
+export async function load(group: Group): Promise<void> {
+  const imports = urlsIn(group).map((url) => `import ${JSON.stringify(url)};`);
+  await import(
+    `data:text/javascript,${encodeURIComponent(imports.join("\n"))}`
+  );
 }

@@ -1,7 +1,8 @@
 /**
- * `deno task test`: runs the named files and folders, or else all groups. A folder or
- * a filter includes the slow tests. A path in `lib/` brings the tests of its folder.
- * With `GYRE_ENTRY`, the gallery's folder stands for the tests of that entry. Other
+ * `deno task test`: runs the tests of the node and the library, or with `--all` all
+ * fast tests. Given files and folders, it runs those instead. A folder or a filter
+ * includes the slow tests. A path in `lib/` brings the tests of its folder. With
+ * `GYRE_ENTRY`, the gallery's folder stands for the tests of that entry. Other
  * arguments go to `deno test`.
  */
 import { existsSync, statSync } from "node:fs";
@@ -15,20 +16,29 @@ import {
 import { filesLike } from "../../support/files.ts";
 import { TIME_LIMIT } from "../check.ts";
 import { testFolderOf } from "../mirror.ts";
-import { GROUPS } from "./load.ts";
+import { FURTHER_GROUPS, PLAIN_GROUPS } from "./members.ts";
 import { TEST_PERMISSIONS } from "./permissions.ts";
+
+const ALL = "--all";
+const ALL_GROUPS = [...FURTHER_GROUPS, ...PLAIN_GROUPS];
+/** Many tests wait for processes, so more files run at once than a small machine has cores. */
+const JOBS = Math.max(4, navigator.hardwareConcurrency);
 
 const isPath = (arg: string, at: number, all: readonly string[]) =>
   all[at - 1] !== "--filter" && existsSync(arg);
-const groups = [...Object.keys(GROUPS), "examples"].map((name) =>
-  `tests/harness/groups/${name}.ts`
-);
 
-const args = Deno.args.flatMap((arg, at, all) =>
+const args = Deno.args.filter((arg) => arg !== ALL).flatMap((arg, at, all) =>
   isPath(arg, at, all) ? withTests(arg).flatMap(narrowToEntry) : arg
 );
 const paths = args.filter(isPath);
-const hasFilter = Deno.args.some((arg) => arg.startsWith("--filter"));
+
+/** Returns the files to run if no path is given. */
+function defaultFiles(): readonly string[] {
+  if (args.some((arg) => arg.startsWith("--filter"))) {
+    return [...ALL_GROUPS, ...slowTestsIn("tests")];
+  }
+  return Deno.args.includes(ALL) ? ALL_GROUPS : PLAIN_GROUPS;
+}
 
 /** Deno doesn't find these files by their names. */
 function slowTestsIn(path: string): string[] {
@@ -63,10 +73,9 @@ const { code } = await new Deno.Command(Deno.execPath(), {
     ...TEST_PERMISSIONS,
     ...paths.length > 0
       ? ["--doc", ...paths.flatMap(slowTestsIn)]
-      : [...groups, ...hasFilter ? slowTestsIn("tests") : []],
+      : defaultFiles(),
     ...args,
   ],
-  // Many tests wait for processes, so all groups run at once.
-  env: { DENO_JOBS: Deno.env.get("DENO_JOBS") ?? String(groups.length) },
+  env: { DENO_JOBS: Deno.env.get("DENO_JOBS") ?? String(JOBS) },
 }).spawn().status;
 Deno.exit(code);

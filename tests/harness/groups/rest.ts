@@ -1,3 +1,3 @@
 import { load } from "./load.ts";
 
-await load("programs");
+await load("rest");
