@@ -8,7 +8,7 @@ import type { Flying } from "../../playground/frame.ts";
 import { findLeadership } from "../../playground/page/leadership.ts";
 import type { NodeLog } from "../../playground/panels.ts";
 import { RAFT_DEMO } from "../../playground/runs.ts";
-import { SimulatedSession } from "../../playground/worker/session.ts";
+import { UnslicedSession } from "./worker/unsliced_session.ts";
 
 /** Makes a change every 2 s from 800 ms, and goes to some time after the last one. */
 async function changed(
@@ -20,7 +20,7 @@ async function changed(
     atMs: 800 + 2000 * i,
     ...one,
   }));
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   const frame = await session.load(
     { ...run, options: { ...run.options, interventions } },
     { atMs: interventions.at(-1)!.atMs! + ms },

@@ -54,6 +54,7 @@ import { Recorder } from "../../playground/worker/recorder.ts";
 import { findMissingKey } from "../../playground/worker/missing_key.ts";
 import { remarkOn } from "../../playground/worker/remark.ts";
 import { SimulatedSession } from "../../playground/worker/session.ts";
+import { UnslicedSession } from "./worker/unsliced_session.ts";
 import { ShownRun } from "../../playground/worker/shown_run.ts";
 import { describeStep } from "../../playground/worker/step_text.ts";
 import { everyNth } from "../support/form.ts";
@@ -221,7 +222,7 @@ Deno.test("recorder: a diagram of the last events includes older pending RPCs, m
 });
 
 Deno.test("diagram: all types of messages have different colours, and a reply that of its request", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   for (const workload of everyNth(4, [...REPLICATED])) {
     const run = createRun(workload, { meanMs: 20, faults: ["crash"] });
     await session.load(run, { atMs: 15_000 }, undefined);
@@ -465,7 +466,7 @@ Deno.test("form: every write offers a new value", async () => {
   for (const workload of WORKLOADS) {
     const run = createRun(workload, { nodes: 1, durationMs: 4000 });
     const { operations } = run.options;
-    const session = new SimulatedSession(() => {});
+    const session = new UnslicedSession(() => {});
     await session.load(run, { atMs: 3000 }, undefined);
     for (const form of requestsOf(workload)) {
       if (form.fields.every(({ value }) => value !== undefined)) continue;
@@ -505,7 +506,7 @@ Deno.test("form: every write offers a new value", async () => {
 });
 
 Deno.test("lessons: a leader is crashed or cut off only after all nodes have heard of it", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   for (const { run, task } of [election, deposed]) {
     const control = task.find((part) => typeof part !== "string")!;
     let frame = await session.load(run, { step: 0 }, undefined);
@@ -554,7 +555,7 @@ Deno.test("new runs of the library's nodes are calm: one leader, and no request 
 });
 
 Deno.test("logs: a request that was sent again to the next leader is marked", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   await session.load(RAFT_DEMO, { atMs: 470 }, undefined);
   const again = async () => {
     const { logs } = await session.panels({ logs: true });
@@ -576,7 +577,7 @@ Deno.test("logs: a request that was sent again to the next leader is marked", as
 });
 
 Deno.test("without a disk, a restarted replica is “joining” in the picture and in its log, until it follows the leader", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   await session.load(
     { ...RAFT_DEMO, hasDisks: false },
     { atMs: 500 },
@@ -596,7 +597,7 @@ Deno.test("without a disk, a restarted replica is “joining” in the picture a
 });
 
 Deno.test("logs: show the latest entries and the commit index, also of an isolated leader", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   await session.load(deposed.run, { atMs: 2000 }, undefined);
   assertEquals((await session.panels({})).logs, undefined);
   const logs = async () => (await session.panels({ logs: true })).logs!;
@@ -650,7 +651,7 @@ for (const seed of [1, 2, 3, 4]) {
     const { steps, nowMs: atMs } = simulation;
     const drawing = { most: 60, width: 500, clients: true };
 
-    const session = new SimulatedSession(() => {});
+    const session = new UnslicedSession(() => {});
     await session.load(run, { step: 0 }, undefined);
     await session.seek({ atMs: seed % 2 * atMs / 2 });
     assert(!(await session.panels({})).breaks);
@@ -672,7 +673,7 @@ for (const seed of [1, 2, 3, 4]) {
     );
 
     // While it plays, it stops there at once.
-    const playing = new SimulatedSession(() => {});
+    const playing = new UnslicedSession(() => {});
     await playing.load(run, { step: 0 }, undefined);
     let shown = await playing.advance(25);
     while (shown.broken.length === 0) {
@@ -703,7 +704,7 @@ Deno.test("link: decodeLink ignores the time and speed at its end", async () => 
 });
 
 Deno.test("frame: a follower shows the time until it starts an election, and a leader none", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   const { nodes, nowMs } = await session.load(
     RAFT_DEMO,
     { atMs: 500 },
@@ -720,7 +721,7 @@ Deno.test("frame: a follower shows the time until it starts an election, and a l
 });
 
 Deno.test("without a message, the time until a node starts an election doesn't change", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   await session.load(RAFT_DEMO, { atMs: 1542 }, undefined);
   await session.intervene({ kind: "crash", node: "n0" });
   await session.seek({ atMs: 1700 }); // its last messages have arrived
@@ -740,7 +741,7 @@ Deno.test("without a message, the time until a node starts an election doesn't c
 });
 
 Deno.test("a node first asks whether it would get votes, then for votes, and has the same role in the table of logs", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   await session.load(RAFT_DEMO, { atMs: 1000 }, undefined);
   let { frame } = await session.intervene({ kind: "crash", node: "n0" });
   const seen = new Set<string>();
@@ -840,7 +841,7 @@ Deno.test("links: one line per pair of nodes, and none between groups that are a
 });
 
 Deno.test("the search for a violation in an opened run leaves a time that the user has chosen", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   await session.load(RAFT_DEMO, { step: 0 }, undefined);
   assertEquals((await session.survey(1)).nowMs, 0);
   await session.seek({ atMs: 1500 });
@@ -848,7 +849,7 @@ Deno.test("the search for a violation in an opened run leaves a time that the us
 });
 
 Deno.test("a delayed message goes on from where it was, also if it is delayed again", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   let { flying, nowMs } = await session.load(
     RAFT_DEMO,
     { atMs: 500 },
@@ -888,7 +889,7 @@ Deno.test("a delayed message goes on from where it was, also if it is delayed ag
 });
 
 Deno.test("each single step says what happened, in both directions", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   await session.load(RAFT_DEMO, { step: 0 }, undefined);
   const said: (string | undefined)[] = [];
   const steps: number[] = [];
@@ -919,7 +920,7 @@ Deno.test("each single step says what happened, in both directions", async () =>
 
 Deno.test("the table says how often a message has arrived", async () => {
   const run = createRun("echo", { nodes: 2 });
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   const { flying } = await session.load(run, { atMs: 1000 }, undefined);
   const { m } = flying[0]!;
   await session.intervene({ kind: "duplicate", message: m, ms: 100 });
@@ -971,7 +972,7 @@ Deno.test("groups: keep the order of the last partition, and so their names, fro
     ({ kind: "partition", atMs, groups }) as const;
   const interventions = [at(800, groups), at(2000, [groups.flat()])];
   const options = { ...RAFT_DEMO.options, interventions };
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   const run = { ...RAFT_DEMO, options };
   const frame = await session.load(run, { atMs: 900 }, undefined);
   assertEquals(partitionOf(frame), groups);
@@ -1002,7 +1003,7 @@ Deno.test("the filter of messages finds formatted JSON in any case, and no times
 });
 
 Deno.test("a client that gives up is marked until its next request, and the step says so", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   await session.load(RAFT_DEMO, { atMs: 700 }, undefined);
   await session.intervene({ kind: "partition", groups: [["n0"]] });
   const ask = { kind: "ask", client: "c2", node: "n0" } as const;
@@ -1025,7 +1026,7 @@ Deno.test("a client that gives up is marked until its next request, and the step
 });
 
 Deno.test("a dropped message is in the frames of its moment, also after going there, and the step names it", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   const { flying, nowMs } = await session.load(
     RAFT_DEMO,
     { atMs: 800 },
@@ -1050,7 +1051,7 @@ Deno.test("a dropped message is in the frames of its moment, also after going th
 });
 
 Deno.test("only clients in the picture are marked as giving up, not those that probe the nodes", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   await session.load(
     createRun("broadcast", { seed: 3 }),
     { atMs: 1000 },
@@ -1065,7 +1066,7 @@ Deno.test("only clients in the picture are marked as giving up, not those that p
 });
 
 Deno.test("after a step back, a later change is still to come", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   const { step } = await session.load(RAFT_DEMO, { atMs: 800 }, undefined);
   await session.intervene({ kind: "crash", node: "n0" });
   await session.seek({ step: step - 1 });
@@ -1074,7 +1075,7 @@ Deno.test("after a step back, a later change is still to come", async () => {
 });
 
 Deno.test("the library's nodes show their values", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   for (
     const [workload, text] of [
       ["g-counter", /^counter [1-9]/],
@@ -1195,7 +1196,7 @@ Deno.test("in a partition, no node lies on the line between two others", () => {
 });
 
 Deno.test("a restarted node is starting until it has answered init", async () => {
-  const session = new SimulatedSession(() => {});
+  const session = new UnslicedSession(() => {});
   await session.load(createRun("broadcast"), { atMs: 2000 }, undefined);
   await session.intervene({ kind: "crash", node: "n1" });
   const { frame } = await session.intervene({ kind: "restart", node: "n1" });

@@ -4,8 +4,9 @@ import type { LinkedRun } from "../../../lib/testing/sim/link.ts";
 import { strip } from "../../../playground/editor/strip.ts";
 import type { Frame } from "../../../playground/frame.ts";
 import type { ScriptedRun } from "../../../playground/protocol.ts";
-import { SimulatedSession } from "../../../playground/worker/session.ts";
+import type { SimulatedSession } from "../../../playground/worker/session.ts";
 import { runScript } from "./samples.ts";
+import { UnslicedSession } from "./unsliced_session.ts";
 
 export function withScript(run: LinkedRun): ScriptedRun {
   if (run.source === undefined) return { run, script: undefined };
@@ -19,7 +20,7 @@ export async function loadAt(
   atMs: number,
   run: LinkedRun,
 ): Promise<{ session: SimulatedSession; frame: Frame }> {
-  const session = new SimulatedSession(() => {}, runScript);
+  const session = new UnslicedSession(() => {}, runScript);
   const frame = await session.load(run, { atMs }, withScript(run).script);
   return { session, frame };
 }
