@@ -1,10 +1,10 @@
 /** A verdict is about the user's program and the challenge that was asked for, and scripts always get one. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { GYRE } from "../support/gyre.ts";
-import { outcome } from "../support/outcome.ts";
+import { type Gyre, startGyre } from "../gallery/gyre.ts";
 import { test } from "../support/permissions.ts";
 import { Project } from "../support/project.ts";
 import { words } from "./helpers.ts";
+import { byForm } from "../support/form.ts";
 
 /** Returns a node for Deno whose `reply` gets the fields that `code` sets. */
 const nodeWith = (code: string) => `#!/usr/bin/env -S deno run
@@ -25,12 +25,15 @@ const LONER = nodeWith(
   'if (body.type === "broadcast") messages.push(body.message); if (body.type === "read") reply.messages = messages;',
 );
 
+/** All tests share one process, which loads Gyre only once. */
+let gyre: Gyre | undefined;
+Deno.test.afterAll(async () => await gyre?.[Symbol.asyncDispose]());
+
 async function gyreIn(files: Record<string, string>, line: string) {
   await using project = new Project();
   for (const [name, text] of Object.entries(files)) project.write(name, text);
-  const { code, stdout } = await outcome([...GYRE, ...words(line)], {
-    cwd: project.dir,
-  });
+  gyre ??= startGyre(false);
+  const { code, stdout } = await gyre.run(project.dir, words(line));
   const json = () =>
     stdout.trimEnd().split("\n").map((text) => JSON.parse(text));
   return { code, stdout, json };
@@ -82,7 +85,7 @@ test("gyre sim tests the program of the folder, and finds out that it solves the
       "if (!/init|pending_count|send_fire/.test(body.type)) return;\n  const reply",
     ),
   };
-  for (const line of ["sim -w callbacks", "sim"]) {
+  for (const line of byForm(["sim"], ["sim -w callbacks", "sim"])) {
     const { code, stdout } = await gyreIn(
       files,
       `${line} --seeds 2 --shrink-seconds 0`,

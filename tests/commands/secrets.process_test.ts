@@ -100,7 +100,7 @@ posixTest(
         assertEquals(await replayedVariables(failed), { A, B });
       }),
       {
-        numRuns: byForm(2, 20),
+        numRuns: byForm(1, 20),
         examples: [[MARK, `'${MARK}' "é"`, `${MARK}2`]],
       },
     ),

@@ -6,7 +6,7 @@ import type { TestOptions } from "../../lib/tools/runner/options.ts";
 import type { TestResult } from "../../lib/tools/runner/result.ts";
 import { TestRun } from "../../lib/tools/runner/run.ts";
 import { Random } from "../../lib/util/random.ts";
-import { byForm, seed } from "../support/form.ts";
+import { byForm, everyNth, isFull, seed } from "../support/form.ts";
 import { test } from "../support/permissions.ts";
 import { testCommand } from "../support/test_command.ts";
 import { failedClaims } from "./claims/check.ts";
@@ -32,11 +32,14 @@ import { inStores, STORE_SPELLINGS } from "./store_spellings.ts";
 import { diagnose } from "../../lib/tools/diagnosis/diagnose.ts";
 
 /** The number of random combinations for each entry. */
-const COMBINATIONS = byForm(2, 10);
-/** The short form tries each spelling alone only in runs with fewer messages. */
+const COMBINATIONS = byForm(1, 10);
+/** The short form tries single spellings only in runs with fewer messages, and shares them among the entries. */
 const MANY_MESSAGES = byForm(300, Infinity);
 /** Even a flood whose values are hidden ends within this many messages. */
 const MAX_FLOOD = 70_000;
+/** The runs of these entries are long, so the short form leaves them out. */
+const LONG_RUNS =
+  /^(flood_(?!of_errors)|hint_kafka|kafka_fails_late|txn_locks_cross\.)|never_unlocks/;
 const RENAMED = "renamed nodes";
 /** They are sorted like the usual ones, and some start like a client's. */
 const NAMES = "ant cat cow dog eel fox gnu hen owl".split(" ");
@@ -212,18 +215,19 @@ function changes(
   ];
 }
 
-for (const entry of entriesIn("entries")) {
+for (const [index, entry] of entriesIn("entries").entries()) {
   const args = entry.commands.find(([command]) => command === "test");
   // The other nodes send only messages whose form the workload dictates.
   if (!args || !/node\.(send|rpc|key)\(/.test(entry.source)) continue;
   // Raft's rules go by the names of the paper, and have their own tests of spellings.
   if (entry.name.startsWith("raft_")) continue;
+  if (!isFull && LONG_RUNS.test(entry.name)) continue;
   test(`spelling doesn't matter: ${entry.name}`, async () => {
     const { messages, changesBy } = await trialOf(entry, args, seed);
     const random = new Random(seed, entry.name);
     const some = () => random.shuffle(CLEAR).slice(0, 2 + random.int(5));
     const alone = messages < MANY_MESSAGES
-      ? [...CLEAR, ...Object.keys(OPAQUE)]
+      ? everyNth(5, [...CLEAR, ...Object.keys(OPAQUE)], index)
       : [];
     const failed: string[][] = [];
     const report: string[] = [];
@@ -257,7 +261,7 @@ for (const entry of entriesIn("entries")) {
       // The runner has recorded an endless loop with its original key.
       if (!isDecided) return;
       const expected = causeWith(inStores({}));
-      const changed = Object.entries(STORE_SPELLINGS)
+      const changed = everyNth(3, Object.entries(STORE_SPELLINGS), index)
         .filter(([, spelling]) => causeWith(inStores(spelling)) !== expected)
         .map(([name]) => name);
       assertEquals(changed, [], `GYRE_SEED=${seed}, ${expected}: ${changed}`);

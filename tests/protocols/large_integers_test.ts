@@ -21,6 +21,7 @@ import {
   type Workload,
 } from "../../lib/testing/sim/mod.ts";
 import { TestNode } from "../../lib/testing/unit/mod.ts";
+import { byForm } from "../support/form.ts";
 
 /** A number can't tell this integer from its neighbours. */
 const LARGE = 2n ** 63n + 1n;
@@ -80,6 +81,7 @@ for (const [name, [setUp, workload]] of Object.entries(SOLUTIONS)) {
       seed: 1,
       nodes: 3,
       operations: 60,
+      quietMs: byForm(3000, 10_000),
       faults: ["partition"],
       setUp,
       workload: enlarged(workload),

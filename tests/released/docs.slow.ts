@@ -1,7 +1,8 @@
 /** The parts of `docs.process_test.ts` that need processes of their own. */
 import { assertStringIncludes } from "@std/assert";
 import { fileURLToPath } from "node:url";
-import { test } from "../support/permissions.ts";
+import { writeBank } from "../support/bank.ts";
+import { temporaryFolder, test } from "../support/permissions.ts";
 import { Project } from "../support/project.ts";
 import { root } from "../support/root.ts";
 import { SAMPLES } from "../support/samples.ts";
@@ -10,9 +11,13 @@ import { writeModules } from "./frozen.ts";
 
 const CONFIG = `--config=${fileURLToPath(new URL("deno.json", root))}`;
 
-test("released docs: the names and examples pass the type check", async () => {
+// Each type check reads all of the library, so today's bank shares this one.
+test("released docs: the names and examples pass the type check, and so does today's bank", async () => {
   await using project = new Project();
-  const names = writeModules(project.dir).keys();
+  const names = [
+    ...writeModules(project.dir).keys(),
+    ...writeBank(temporaryFolder()),
+  ];
   await succeed([Deno.execPath(), "check", CONFIG, ...names], project.dir);
 });
 

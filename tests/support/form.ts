@@ -16,9 +16,17 @@ export const seed: number = Number(
   variable("GYRE_SEED") ?? byForm(1, Math.floor(Math.random() * 2 ** 31)),
 );
 
-/** Returns all cases in the full form, and else every nth one, from the first. */
-export function everyNth<T>(n: number, cases: readonly T[]): readonly T[] {
-  return byForm(cases.filter((_, i) => i % n === 0), cases);
+/**
+ * Returns all cases in the full form, and else every nth one.
+ *
+ * @param turn Chooses the first case. With n turns in a row, each case occurs once.
+ */
+export function everyNth<T>(
+  n: number,
+  cases: readonly T[],
+  turn = 0,
+): readonly T[] {
+  return byForm(cases.filter((_, i) => i % n === turn % n), cases);
 }
 
 /** Makes `gyre sim` in this thread begin with {@linkcode seed} instead of a random one. Returns a function that undoes this. */

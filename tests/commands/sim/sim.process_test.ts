@@ -5,6 +5,7 @@ import { diagram } from "../../../lib/testing/sim/mod.ts";
 import { quoted } from "../../../lib/tools/util/shell.ts";
 import { test } from "../../support/permissions.ts";
 import { directory, ECHO, lib, sim, simFile, write } from "./sim_task.ts";
+import { byForm } from "../../support/form.ts";
 
 test("sim: a seed gives the same output, --trace and --diagram each time", async () => {
   const run = async (name: string) => {
@@ -37,6 +38,7 @@ test("sim: a seed gives the same output, --trace and --diagram each time", async
 test("sim: --seeds prints the totals of all seeds", async () => {
   const { code, stdout } = await sim(
     ...["--seeds", "6", "--ops", "100", "--faults", "loss,pause"],
+    ...byForm(["--workload", "broadcast", "--nodes", "2"], []),
   );
   assertEquals(code, 0, stdout);
   assert(
@@ -145,7 +147,12 @@ test("sim: --twice detects a seed that gives different runs", async () => {
     "dice",
     `export default (node: any) => node.on("generate", () => ({ id: Math.random() }));`,
   );
-  const options = ["--node", file, "--workload", "unique-ids", "--seed", "1"];
+  const options = [...["--node", file, "--workload", "unique-ids"], ...[
+    "--seed",
+    "1",
+    "--ops",
+    "20",
+  ]];
   assertEquals((await sim(...options)).code, 0);
   const { code, stdout } = await sim(...options, "--twice");
   assertEquals(code, 1);

@@ -10,7 +10,7 @@ import { prepareTest } from "../../../lib/commands/test/prepare.ts";
 import type { CommandName } from "../../../lib/tools/diagnosis/words/note.ts";
 import { parseWithoutHelp } from "../../../lib/util/command_line.ts";
 import { Random } from "../../../lib/util/random.ts";
-import { seed } from "../../support/form.ts";
+import { byForm, seed } from "../../support/form.ts";
 import { posixTest } from "../../support/languages/fakes.ts";
 import { fakeComputer } from "../fake_computer.ts";
 import { fakeWorkshop, words } from "../helpers.ts";
@@ -59,7 +59,7 @@ posixTest(
   async () => {
     using _ = fakeComputer();
     const random = new Random(seed, "flags");
-    for (let round = 0; round < 60; round++) {
+    for (let round = 0; round < byForm(15, 60); round++) {
       const flags = FLAGS.filter(() => random.chance(0.4))
         .map((choices) => random.pick(choices));
       const args = [

@@ -16,6 +16,7 @@ import type { RpcCallback } from "../../../lib/core/rpc/pending_rpcs.ts";
 import { nextMacrotask } from "../../../lib/testing/unit/macrotask.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 import { VirtualClock } from "../../../lib/testing/unit/virtual_clock.ts";
+import { byForm } from "../../support/form.ts";
 
 const ignore: RpcCallback = () => {};
 
@@ -110,7 +111,8 @@ Deno.test("an RPC that can't be sent is not registered, and its message id is re
   const kept = node.rpc("n2", { type: "x" }, ignore);
   const before = node.stats();
   const { controller, signal, count } = watchedSignal();
-  for (let i = 0; i < 3000; i++) {
+  // V8 takes some ms to notice a cycle.
+  for (let i = 0; i < byForm(10, 3000); i++) {
     assertThrows(
       () => node.rpc("n2", { type: "x", value: cycle() }, ignore, { signal }),
       TypeError,

@@ -15,7 +15,7 @@ import { verdictOn } from "./check.ts";
 import { KINDS_OF_RAFT } from "./coverage.ts";
 import { type Run, runOf } from "./run.ts";
 
-const RUNS = byForm(10, 200);
+const RUNS = byForm(4, 200);
 
 function toRun({ messages, faults, internalIds }: MessageTable): Run {
   const sends = messages.map(({ m, src, dest, body, sentMs, arrivedMs }) => (

@@ -45,6 +45,7 @@ import {
   sampleNode,
   sampleNodes,
 } from "../sample_frames.ts";
+import { byForm } from "../../support/form.ts";
 
 const ids = (letter: string, count: number, first = 0) =>
   Array.from({ length: count }, (_, i) => `${letter}${i + first}`);
@@ -171,7 +172,7 @@ Deno.test("layout: everything lies inside the picture", async () => {
       x > 0 && x < width && y > 0 && y < height
     );
   });
-  await fc.assert(isInside, { seed: 1, numRuns: 400 });
+  await fc.assert(isInside, { seed: 1, numRuns: byForm(60, 400) });
 });
 
 Deno.test("layout: the clients above a node form a row up to the very edge, and then a column", () => {
@@ -265,7 +266,7 @@ Deno.test("layout: no box of a service lies on a link between nodes", async () =
         }
       }
     }),
-    { numRuns: 300 },
+    { numRuns: byForm(40, 300) },
   );
 });
 

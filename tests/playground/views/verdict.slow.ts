@@ -13,7 +13,7 @@ import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { OwnConsole } from "../../../playground/worker/own_console.ts";
 import { loadCode } from "../../../playground/worker/own_node.ts";
 import fc from "../../support/fast_check.ts";
-import { byForm, seed } from "../../support/form.ts";
+import { byForm, isFull, seed } from "../../support/form.ts";
 import {
   changes,
   files,
@@ -187,9 +187,12 @@ async function assertSameVerdict(page: SimulatedPage): Promise<void> {
 }
 
 const ROUNDS = byForm(1, 10);
+/** These lessons have long runs. The page judges them as it does the others. */
+const ONLY_IN_FULL = ["leak", "gossip", "split-brain", "election", "deposed"];
 
 for (let index = 0; index < ROUNDS * LESSONS.length; index++) {
   const lesson = LESSONS[index % LESSONS.length]!;
+  if (!isFull && ONLY_IN_FULL.includes(lesson.id)) continue;
   const round = Math.floor(index / LESSONS.length) + 1;
   Deno.test(`verdict: it equals that of a fresh simulation after each action: ${lesson.id}, round ${round}`, async () => {
     const actions = fc.array(action, {

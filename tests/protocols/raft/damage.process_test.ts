@@ -43,6 +43,8 @@ test("a journal with any one changed byte is refused as damaged", () => {
     const flipped = byte ^ (1 << at % 8);
     // The start has the format's number, and the end has the last line break.
     const isNearAnEnd = at < 12 || at > original.length - 20;
+    // This stride shares no factor with 8, so each bit has its turn.
+    if (!isNearAnEnd && at % byForm(7, 1) !== 0) continue;
     const others = isNearAnEnd ? [0, LINE_BREAK, 32, 51, 53, 255] : [];
     for (const changed of [flipped, ...others]) {
       // A power cut may leave that, and no record is lost: see crash.process_test.ts.

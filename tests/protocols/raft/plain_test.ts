@@ -3,6 +3,7 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import { linKv, Node } from "../../../lib/mod.ts";
 import { Simulation } from "../../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
+import { byForm } from "../../support/form.ts";
 
 Deno.test("plainElections must be true or false", () => {
   assertThrows(
@@ -15,7 +16,7 @@ Deno.test("plainElections must be true or false", () => {
 for (const hasDisks of [true, false]) {
   Deno.test(`with plain elections, lin-kv passes all checks without pre-votes, ${hasDisks ? "with" : "without"} disks`, async () => {
     const terms = new Set<string>();
-    for (let seed = 1; seed <= 4; seed++) {
+    for (let seed = 1; seed <= byForm(2, 4); seed++) {
       let trace = "";
       const options = toSimulationOptions({
         workload: "lin-kv",

@@ -37,6 +37,8 @@ function simulate(
     workload: linKvWorkload,
     checks: raftChecks,
     crashes: "minority",
+    // An idle cluster sends only heartbeats, which take long to simulate.
+    quietMs: byForm(3000, 10_000),
     ...options,
   }).run();
 }
@@ -255,7 +257,7 @@ Deno.test("lin-kv: the log is compacted, so its length stays bounded", async () 
     },
   };
   const { outcome } = await simulate({
-    operations: byForm(1000, 2000),
+    operations: byForm(600, 2000),
     checks: [lengths],
     setUp: (node) => linKv(node, { compactAfter: 100 }),
   });

@@ -29,6 +29,7 @@ import { SeqKv } from "../../../lib/testing/maelstrom/services.ts";
 import { nextEventLoopTurn } from "../../../lib/testing/unit/macrotask.ts";
 import { drawLatencyUs } from "../../../lib/testing/maelstrom/latency.ts";
 import { SCENARIOS } from "../../../lib/testing/sim/scenarios/scenarios.ts";
+import { byForm } from "../../support/form.ts";
 
 // deno-lint-ignore no-explicit-any
 type Json = any;
@@ -56,6 +57,7 @@ Deno.test("every scenario passes, and the same seed gives the same hash", async 
         nodes: 1 + seed % 5,
         operations: 30,
         durationMs: 4000,
+        quietMs: byForm(3000, 10_000),
         ...SCENARIOS[names[seed]!]!,
       }).run();
     const [one, another] = [await run(), await run()];

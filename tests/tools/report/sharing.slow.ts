@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { inFolder } from "../../support/commands/folder.ts";
 import fc from "../../support/fast_check.ts";
-import { byForm } from "../../support/form.ts";
+import { isFull } from "../../support/form.ts";
 import { latestRun } from "../../support/latest_run.ts";
 import { type Outcome, outcome } from "../../support/outcome.ts";
 import { test } from "../../support/permissions.ts";
@@ -136,28 +136,35 @@ async function runEachCommand(folder: string, flag: string) {
   return new Map([...outputs, ...sharedFiles(join(folder, "store"))]);
 }
 
-test("whichever command runs a node, no page, served file or JSON has a value of --env or of gyre.json", () =>
-  fc.assert(
-    fc.property(LONG_VALUES, LONG_VALUES, (typed, SAVED) => {
-      const spellings = Object.values(SPELLINGS)
-        .flatMap((spell) => [typed, SAVED].map(spell));
-      const entry = { bin: "echo.ts", env: { SAVED } };
-      return inFolder({
-        "echo.ts": refusing(JSON.stringify(spellings.join(" and "))),
-        "gyre.json": JSON.stringify({ challenges: { 1: entry, 2: entry } }),
-      }, async (folder) => {
-        const outputs = await runEachCommand(folder, `--env=TYPED=${typed}`);
-        for (const [name, output] of outputs) {
-          assertLacks(output, typed, name);
-          assertLacks(output, SAVED, name);
-        }
-        assert([...outputs.keys()].some((name) => name.startsWith("/tables/")));
-        // Each run of a table has its own row.
-        assertEquals(
-          outputs.get("served /")?.match(/TYPED=\[hidden]/g)?.length,
-          7,
-        );
-      });
-    }),
-    { numRuns: byForm(1, 10), endOnFailure: true },
-  ));
+// For each change, tests/commands/shared_outputs.process_test.ts covers this rule.
+test(
+  "whichever command runs a node, no page, served file or JSON has a value of --env or of gyre.json",
+  { ignore: !isFull },
+  () =>
+    fc.assert(
+      fc.property(LONG_VALUES, LONG_VALUES, (typed, SAVED) => {
+        const spellings = Object.values(SPELLINGS)
+          .flatMap((spell) => [typed, SAVED].map(spell));
+        const entry = { bin: "echo.ts", env: { SAVED } };
+        return inFolder({
+          "echo.ts": refusing(JSON.stringify(spellings.join(" and "))),
+          "gyre.json": JSON.stringify({ challenges: { 1: entry, 2: entry } }),
+        }, async (folder) => {
+          const outputs = await runEachCommand(folder, `--env=TYPED=${typed}`);
+          for (const [name, output] of outputs) {
+            assertLacks(output, typed, name);
+            assertLacks(output, SAVED, name);
+          }
+          assert(
+            [...outputs.keys()].some((name) => name.startsWith("/tables/")),
+          );
+          // Each run of a table has its own row.
+          assertEquals(
+            outputs.get("served /")?.match(/TYPED=\[hidden]/g)?.length,
+            7,
+          );
+        });
+      }),
+      { numRuns: 10, endOnFailure: true },
+    ),
+);

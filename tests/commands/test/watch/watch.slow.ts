@@ -17,9 +17,12 @@ import {
   UNIQUE_IDS,
 } from "../../../support/commands/repository.ts";
 import { IDLE, LAST_LINE, save, startWatch } from "./running_watch.ts";
+import { isFull } from "../../../support/form.ts";
 
 const isWindows = Deno.build.os === "windows";
 const lacksVirtualTime = !hasPermissions || await lackOfNative() !== undefined;
+/** The short form leaves the longest tests to the fast tests of this folder, which have the same rules. */
+const isShort = !isFull;
 const SOLUTIONS = {
   "deno.json": "{}",
   "echo.js": ECHO,
@@ -29,7 +32,7 @@ const SOLUTIONS = {
 test({
   name:
     "watch: a failure runs first with its seed, and only the latest runs stay",
-  ignore: isWindows,
+  ignore: isWindows || isShort,
   fn: () =>
     inFolder(SOLUTIONS, async (cwd) => {
       const brief = "--time-limit 0.3 --rate 50";
@@ -88,7 +91,7 @@ for await (const line of createInterface({ input: process.stdin })) {
 test({
   name:
     "watch: without virtual time, a search fails beside the test, and a save ends the nodes of both",
-  ignore: isWindows,
+  ignore: isWindows || isShort,
   fn: () =>
     inFolder({ "deno.json": "{}", "ids.js": LATE_COUNTER }, async (cwd) => {
       const pids = join(cwd, "pids.log");
@@ -244,7 +247,7 @@ test({
 test({
   name:
     "watch: it waits for a program, searches before it tests, and gives both results",
-  ignore: lacksVirtualTime,
+  ignore: lacksVirtualTime || isShort,
   fn: () =>
     inFolder({ "deno.json": "{}" }, async (cwd) => {
       await using watch = startWatch(cwd, "test 1 --watch --time-limit 0.3");

@@ -11,6 +11,7 @@ import { stringifyExact } from "../../../../lib/util/exact_json.ts";
 import { test } from "../../../support/permissions.ts";
 import type { FakeNode, Fields } from "../../../support/runner/fake_machine.ts";
 import { testProgram } from "../../../support/runner/test_program.ts";
+import { isFull } from "../../../support/form.ts";
 
 /** It stands in the middle of each huge value, so no output may have it. */
 const MIDDLE = 987654321;
@@ -85,7 +86,12 @@ const MISTAKES: Record<string, Mistake> = {
   },
 };
 
-for (const workload of WORKLOAD_NAMES) {
+/** The short form leaves out the slowest workload. txn-rw-register has the same replies. */
+const WORKLOADS = WORKLOAD_NAMES.filter((name) =>
+  isFull || name !== "txn-list-append"
+);
+
+for (const workload of WORKLOADS) {
   test(`no output has a huge value in full: ${workload}`, async () => {
     const found: string[] = [];
     for (const [name, mistake] of Object.entries(MISTAKES)) {

@@ -12,6 +12,7 @@ import {
   type Fields,
 } from "../../../support/runner/fake_machine.ts";
 import { testProgram } from "../../../support/runner/test_program.ts";
+import { byForm } from "../../../support/form.ts";
 
 const FAST = "--virtual-time --fail-fast";
 
@@ -31,7 +32,7 @@ const ids =
 const duplicate = () => ({ id: "n0-1" });
 
 Deno.test("fail fast: a test stops soon after a duplicate, each time at the same point", async () => {
-  for (const number of [1, 500, 2000]) {
+  for (const number of byForm([1, 500], [1, 500, 2000])) {
     const run = () => testProgram(`2 ${FAST}`, ids(number, duplicate));
     const { result, text } = await run();
     match(text, /failed\. Operations \d+ and \d+ both got[^]*stopped early/);

@@ -18,7 +18,7 @@ import {
   type RaftMistake,
 } from "../../../fixtures/raft/mistakes.ts";
 import { createSetUp, setUp } from "../../../fixtures/raft/raft.ts";
-import { byForm } from "../../../support/form.ts";
+import { byForm, isFull } from "../../../support/form.ts";
 import { test } from "../../../support/permissions.ts";
 import { optionsOf } from "../../../support/runner/records.ts";
 import { program } from "./program.ts";
@@ -156,7 +156,7 @@ test("a pass tells the search whether a node has crashed", async () => {
 });
 
 test("a correct Raft passes its election runs", async () => {
-  const failure = await findFailure(engineOf(setUp), byForm(24, 500));
+  const failure = await findFailure(engineOf(setUp), byForm(5, 500));
   assertEquals(failure?.seed, undefined);
 });
 
@@ -164,7 +164,7 @@ test("Gyre's own replicas pass their election runs, with changes of leader", asy
   const replicas = { "lin-kv": linKv, "txn-list-append": txnListAppend };
   for (const [workload, replicate] of Object.entries(replicas)) {
     const engine = engineOf((node) => replicate(node), { workload });
-    for (const seed of evenSeeds(byForm(2, 150))) {
+    for (const seed of evenSeeds(byForm(1, 150))) {
       const { outcome, leadership } = (await engine.play(trial(seed))).result;
       assertEquals(outcome, "valid", `${workload}, seed ${seed}`);
       assert(leadership && countLeaderChanges(leadership) > 0);
@@ -172,14 +172,19 @@ test("Gyre's own replicas pass their election runs, with changes of leader", asy
   }
 });
 
-test("election runs find most mistakes in a Raft", async () => {
-  const missed: RaftMistake[] = [];
-  for (const mistake of Object.keys(RAFT_MISTAKES) as RaftMistake[]) {
-    const engine = engineOf(createSetUp({ mistake }));
-    if (!await findFailure(engine, byForm(8, 200))) missed.push(mistake);
-  }
-  assert(missed.length <= byForm(4, 1), `missed: ${missed.join(", ")}`);
-});
+// In the short form, the next tests show that election runs find one of them.
+test(
+  "election runs find most mistakes in a Raft",
+  { ignore: !isFull },
+  async () => {
+    const missed: RaftMistake[] = [];
+    for (const mistake of Object.keys(RAFT_MISTAKES) as RaftMistake[]) {
+      const engine = engineOf(createSetUp({ mistake }));
+      if (!await findFailure(engine, 200)) missed.push(mistake);
+    }
+    assert(missed.length <= 1, `missed: ${missed.join(", ")}`);
+  },
+);
 
 test("a failure has its leaders and faults, shrinks, and repeats", async () => {
   const engine = engineOf(createSetUp({ mistake: "vote-ignores-log" }), {

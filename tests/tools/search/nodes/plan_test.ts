@@ -33,10 +33,12 @@ async function planned(choices: Partial<Choices>) {
 }
 
 Deno.test("seeds keep their simulations", async () => {
+  // One plan follows the other, because Deno would load a module for each at once.
   const fingerprintOf = async (count: number, choices: Partial<Choices>) =>
     fingerprint(
-      await Promise.all(
-        seeds(count).map((seed) => planned({ ...choices, seed })),
+      await Array.fromAsync(
+        seeds(count),
+        (seed) => planned({ ...choices, seed }),
       ),
     );
   assertEquals(await fingerprintOf(400, {}), "034a3fb8fd01");

@@ -16,6 +16,7 @@ import {
   type Fields,
 } from "../../../support/runner/fake_machine.ts";
 import { assertMatch, read, sim } from "../../../support/search/fake_sim.ts";
+import { byForm } from "../../../support/form.ts";
 
 const KV = "-w lin-kv --bin BIN";
 const NEVER = new Promise<Fields>(() => {});
@@ -132,7 +133,7 @@ test("only the even seeds of two workloads may be election runs", () => {
 test("an election run has the user's nodes and added faults, and no others", () => {
   const runsOf = (flags: string) =>
     Array.from(
-      { length: 30 },
+      { length: byForm(8, 30) },
       (_, i) => drawElectionRun(read(`${KV}${flags}`).space, 2 * i),
     );
   const sizesOf = (flags: string) =>

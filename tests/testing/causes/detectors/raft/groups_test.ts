@@ -21,7 +21,7 @@ import {
 import { tell, upTo } from "../../../../support/explain/scripted_run.ts";
 import { byForm, seed } from "../../../../support/form.ts";
 
-const RUNS = byForm(3, 100);
+const RUNS = byForm(1, 100);
 
 /** Returns the body of a message, as it is written in a group. */
 type Naming = (message: TracedMessage, group: number) => object;

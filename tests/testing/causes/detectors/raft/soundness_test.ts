@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import type { RaftCause } from "../../../../../lib/testing/causes/detectors/cause.ts";
 import { findBrokenRule } from "../../../../../lib/testing/causes/detectors/raft/find_broken_rule.ts";
 import { Random } from "../../../../../lib/util/random.ts";
-import { byForm, seed } from "../../../../support/form.ts";
+import { byForm, everyNth, seed } from "../../../../support/form.ts";
 import { tell, upTo } from "../../../../support/explain/scripted_run.ts";
 import {
   drawVariant,
@@ -19,7 +19,7 @@ import {
   SPELLINGS,
 } from "../../../../support/explain/raft_spellings.ts";
 
-const RUNS = byForm(10, 500);
+const RUNS = byForm(3, 500);
 const asItIs: Spelling = (fields) => fields;
 
 /** The only fix that each mistake may get. */
@@ -74,7 +74,8 @@ Deno.test("a leader is not told to count copies if a majority has confirmed the 
 
 Deno.test("each mistake is found in every spelling, with and without ids", () => {
   // Random runs rarely reach figure 8, so `breaches.ts` has a script for it.
-  for (const mistake of MISTAKES.filter((one) => one !== "commits old terms")) {
+  const mistakes = MISTAKES.filter((one) => one !== "commits old terms");
+  for (const [index, mistake] of mistakes.entries()) {
     const check = (runSeed: number, variant: Variant, spelling: Spelling) =>
       findBrokenRule(playRaft(runSeed, variant, spelling, mistake));
     for (const variant of [PLAIN, { ...PLAIN, hasIds: false }]) {
@@ -84,7 +85,9 @@ Deno.test("each mistake is found in every spelling, with and without ids", () =>
       });
       assert(runSeed !== undefined, mistake);
       const expected = check(runSeed, variant, asItIs)?.messages[0].m;
-      for (const [name, spelling] of Object.entries(SPELLINGS)) {
+      // In the short form, the mistakes share the spellings among them.
+      const spellings = everyNth(3, Object.entries(SPELLINGS), index);
+      for (const [name, spelling] of spellings) {
         const found = check(runSeed, variant, spelling);
         assertEquals(found?.messages[0].m, expected, `${mistake}, ${name}`);
       }
