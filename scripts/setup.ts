@@ -56,8 +56,17 @@ const STANDINS = {
 type Name = keyof typeof STANDINS;
 const names = Object.keys(STANDINS) as Name[];
 
+/** Returns the specifier of a package. A project may pin an older version than the clone. */
+function specifierOf(name: Name): string {
+  // The project's file may have comments, so it isn't parsed.
+  const file = new URL("deno.json", root);
+  const text = existsSync(file) ? Deno.readTextFileSync(file) : "";
+  const pinned = RegExp(`"(jsr:${name}@\\d+\\.\\d+\\.\\d+)"`).exec(text);
+  return pinned?.[1] ?? config.imports[name];
+}
+
 function versionOf(name: Name): string {
-  return config.imports[name].split("@").at(-1)!;
+  return specifierOf(name).split("@").at(-1)!;
 }
 
 function sha256(bytes: Uint8Array | string): string {
@@ -80,9 +89,7 @@ async function probe(name: Name): Promise<void> {
 async function install(): Promise<void> {
   // By their full names: the command line knows nothing of the import map.
   const specifiers = names.flatMap((name) =>
-    Object.keys(STANDINS[name]).map((path) =>
-      config.imports[name] + path.slice(1)
-    )
+    Object.keys(STANDINS[name]).map((path) => specifierOf(name) + path.slice(1))
   );
   const { success, stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["cache", "--quiet", ...specifiers],
@@ -151,10 +158,10 @@ function installed(): string | undefined {
   }
 }
 
-const fromJsr = `JSR ${jsr} ${names.map((name) => config.imports[name])}`;
+const fromJsr = `JSR ${jsr} ${names.map((name) => specifierOf(name))}`;
 const standins = `stand-ins ${[...registryFolders]} ${
   names.flatMap((name) => [
-    config.imports[name],
+    specifierOf(name),
     ...Object.values(STANDINS[name]).map((file) =>
       sha256(Deno.readFileSync(new URL(file, import.meta.url)))
     ),

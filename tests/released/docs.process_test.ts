@@ -28,6 +28,7 @@ import {
   temporaryFolder,
   test,
 } from "../support/permissions.ts";
+import { Project } from "../support/project.ts";
 import { readFromRoot, root } from "../support/root.ts";
 import { succeed } from "../support/succeed.ts";
 import { testCommand } from "../support/test_command.ts";
@@ -153,16 +154,17 @@ test("released docs: the flags of gyre test keep their meaning", () => {
   assertEquals(testCount, 6);
 });
 
-test("linked projects, new or released, get their versions of @std from deno task setup", () => {
-  const configs = [
-    readFromRoot("lib/commands/new/embedded/deno/deno.json"),
+test("a released project that links to the clone gets its own versions of @std from set-up", async () => {
+  await using project = new Project();
+  const { links: _, ...settings } = JSON.parse(
     filesIn("projects.txt").get("linked/deno.json")!,
-  ];
-  for (const { imports } of configs.map((text) => JSON.parse(text))) {
-    assertEquals(
-      { ...config.imports, ...imports },
-      config.imports,
-      "without JSR, scripts/setup.ts installs only the versions in deno.json",
-    );
-  }
+  );
+  project.write("deno.json", JSON.stringify(settings));
+  project.write(
+    "main.ts",
+    'import "@std/assert"; import "@std/streams/text-line-stream";',
+  );
+  await project.script("setup.ts", ".", "--no-wait");
+  const { code, stderr } = await project.deno(["run", "main.ts"]);
+  assertEquals(code, 0, stderr);
 });

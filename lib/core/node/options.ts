@@ -2,7 +2,6 @@
  * Options of a node and its handlers, their defaults and limits, and the node's
  * transport and log.
  */
-import type { Defaults } from "../../util/defaults.ts";
 import { type Clock, systemClock } from "../../util/clock.ts";
 import type { ReapReport } from "../rpc/rpc_stats.ts";
 
@@ -165,15 +164,7 @@ export interface NodeOptions {
 export const CLIENT_TIMEOUT_MS = 5000;
 
 /** Default values of {@linkcode NodeOptions}. */
-export const NODE_DEFAULTS: Defaults<
-  NodeOptions,
-  | "clock"
-  | "rpcTimeoutMs"
-  | "inputGraceMs"
-  | "replyLimitMs"
-  | "maxPending"
-  | "maxRunning"
-> = {
+export const NODE_DEFAULTS = {
   clock: systemClock,
   rpcTimeoutMs: 2000,
   inputGraceMs: 2000,
@@ -181,7 +172,7 @@ export const NODE_DEFAULTS: Defaults<
   replyLimitMs: CLIENT_TIMEOUT_MS - 500,
   maxPending: 1_000_000,
   maxRunning: 100_000,
-};
+} as const satisfies NodeOptions;
 
 /** The highest `maxPending`: more RPCs than fit into memory. */
 export const MAX_PENDING = 1_000_000_000;

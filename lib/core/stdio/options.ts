@@ -1,5 +1,4 @@
 /** Options of `serve`, and their defaults. */
-import type { Defaults } from "../../util/defaults.ts";
 import type { LogLevel } from "../node/options.ts";
 import type { Input } from "./inbox.ts";
 import type { Output } from "./outbox.ts";
@@ -66,11 +65,8 @@ export const SERVE_OPTIONS: Record<keyof ServeOptions, true> = {
 };
 
 /** Default values of {@linkcode ServeOptions}. */
-export const SERVE_DEFAULTS: Defaults<
-  ServeOptions,
-  "maxLineBytes" | "maxOutputBytes" | "logLevel"
-> = {
+export const SERVE_DEFAULTS = {
   maxLineBytes: 16 * 1024 * 1024,
   maxOutputBytes: 128 * 1024 * 1024,
   logLevel: "info",
-};
+} as const satisfies ServeOptions;

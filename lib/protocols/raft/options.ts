@@ -1,27 +1,18 @@
 /** Options of a `Replica`, and their defaults. */
-import type { Defaults } from "../../util/defaults.ts";
 import { checkNames } from "../../util/check_names.ts";
 import { checkDuration, checkLimit } from "../../util/check_range.ts";
 import { show } from "../../core/rpc/message.ts";
 import type { Journal } from "./journal.ts";
 
 /** The defaults of {@linkcode ReplicaOptions}. */
-export const REPLICA_DEFAULTS: Defaults<
-  ReplicaOptions,
-  | "electionTimeoutMs"
-  | "heartbeatMs"
-  | "requestTimeoutMs"
-  | "unavailableAfterMs"
-  | "compactAfter"
-  | "maxMessageSize"
-> = {
+export const REPLICA_DEFAULTS = {
   electionTimeoutMs: 400,
   heartbeatMs: 50,
   requestTimeoutMs: 2000,
   unavailableAfterMs: Infinity,
   compactAfter: 1000,
   maxMessageSize: 16_384,
-};
+} as const;
 
 /** Options of a `Replica`. */
 export interface ReplicaOptions {
