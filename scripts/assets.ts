@@ -9,7 +9,6 @@ import {
   type Asset,
   assetPath,
   isCurrent,
-  PACKAGE_ASSETS,
 } from "../lib/tools/process/assets.ts";
 import { pack } from "../lib/tools/process/files.ts";
 import { buildPlayer } from "./playground/player.ts";
@@ -23,6 +22,21 @@ const RECIPES: Readonly<Record<Asset, () => Promise<string | Uint8Array>>> = {
   "library.json.gz": packLibrary,
   "commands.json.gz": packCommands,
 };
+
+const DESCRIPTIONS: Readonly<Record<Asset, string>> = {
+  "player.txt": "the player for reports",
+  "playground.html": "the playground",
+  "library.json.gz": "the library",
+  "commands.json.gz":
+    "the commands and their parts, which takes up to a minute",
+};
+
+/** The assets that the package of the commands contains. */
+const PARTS_OF_COMMANDS: readonly Asset[] = [
+  "player.txt",
+  "playground.html",
+  "library.json.gz",
+];
 
 /** Imports a script by a computed name. With a literal, the player's build would download that script's packages, too. */
 function load<Script>(path: string): Promise<Script> {
@@ -48,12 +62,12 @@ async function packCommands(): Promise<Uint8Array> {
   const { buildCommands } = await load<typeof import("./npm/commands.ts")>(
     "npm/commands.ts",
   );
-  const assets = await Promise.all(PACKAGE_ASSETS.map(buildAsset));
+  const assets = await Promise.all(PARTS_OF_COMMANDS.map(buildAsset));
   return pack(await buildCommands(assets));
 }
 
 /**
- * Builds an asset if necessary, and returns its path.
+ * Builds an asset if necessary, and returns its path. It announces each build on stdout.
  *
  * @throws {Error} The bundler or the compiler fails.
  */
@@ -65,6 +79,7 @@ export async function buildAsset(name: Asset): Promise<string> {
   using lock = Deno.openSync(`${path}.lock`, { create: true, write: true });
   await lock.lock(true);
   if (isCurrent(name)) return path;
+  console.log(`Building ${DESCRIPTIONS[name]} …`);
   writeFileSync(`${path}.new`, await RECIPES[name]());
   renameSync(`${path}.new`, path);
   return path;

@@ -2,7 +2,7 @@
 import { cpSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { builtFolder } from "../lib/tools/process/assets.ts";
+import { assetPath } from "../lib/tools/process/assets.ts";
 import { nonEmpty, oneOf } from "../lib/util/command_line.ts";
 import { bundle } from "./bundle.ts";
 import { commitOf, stampCommit } from "./commit.ts";
@@ -157,7 +157,7 @@ async function addCommands(lib: string): Promise<void> {
     new URL("assets.ts", import.meta.url).href
   );
   const packed = await buildAsset("commands.json.gz");
-  cpSync(join(builtFolder("commands.json.gz"), "lib"), lib, {
+  cpSync(join(assetPath("cli"), "lib"), lib, {
     recursive: true,
     filter: (path) => basename(path) !== "assets",
   });

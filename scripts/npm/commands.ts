@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
-import { builtFolder } from "../../lib/tools/process/assets.ts";
+import { assetPath } from "../../lib/tools/process/assets.ts";
 import {
   type Files,
   readFiles,
@@ -57,7 +57,7 @@ export async function buildCommands(assets: readonly string[]): Promise<Files> {
   for (const path of assets) {
     files.set(`lib/assets/${basename(path)}`, readFileSync(path));
   }
-  const dir = builtFolder("commands.json.gz");
+  const dir = assetPath("cli");
   rmSync(dir, { recursive: true, force: true });
   writeFiles(dir, files);
   return files;

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { build } from "npm:rolldown@1.6.0";
 import { dts } from "npm:rolldown-plugin-dts@0.31.3";
 import manifest from "../../package.json" with { type: "json" };
-import { builtFolder } from "../../lib/tools/process/assets.ts";
+import { assetPath } from "../../lib/tools/process/assets.ts";
 import { type Files, readFiles } from "../../lib/tools/process/files.ts";
 import { EXPORTS } from "../../lib/tools/util/installation.ts";
 import { manifestFiles } from "./manifest.ts";
@@ -20,7 +20,7 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
  * @throws {Error} The bundler fails, for example because an export lacks a type annotation.
  */
 export async function buildLibrary(): Promise<Files> {
-  const dir = builtFolder("library.json.gz");
+  const dir = assetPath("npm");
   rmSync(dir, { recursive: true, force: true });
   const entries = Object.entries(EXPORTS)
     .map(([subpath, path]) => [basename(subpath) || "mod", `lib/${path}.ts`]);

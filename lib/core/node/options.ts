@@ -165,14 +165,14 @@ export const CLIENT_TIMEOUT_MS = 5000;
 
 /** Default values of {@linkcode NodeOptions}. */
 export const NODE_DEFAULTS = {
-  clock: systemClock,
+  clock: systemClock as Clock,
   rpcTimeoutMs: 2000,
   inputGraceMs: 2000,
   /** Leaves the reply half a second to reach its client. */
-  replyLimitMs: CLIENT_TIMEOUT_MS - 500,
+  replyLimitMs: CLIENT_TIMEOUT_MS - 500 as number,
   maxPending: 1_000_000,
   maxRunning: 100_000,
-} as const satisfies NodeOptions;
+} as const;
 
 /** The highest `maxPending`: more RPCs than fit into memory. */
 export const MAX_PENDING = 1_000_000_000;

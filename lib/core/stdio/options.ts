@@ -66,7 +66,7 @@ export const SERVE_OPTIONS: Record<keyof ServeOptions, true> = {
 
 /** Default values of {@linkcode ServeOptions}. */
 export const SERVE_DEFAULTS = {
-  maxLineBytes: 16 * 1024 * 1024,
-  maxOutputBytes: 128 * 1024 * 1024,
+  maxLineBytes: 16 * 1024 * 1024 as number,
+  maxOutputBytes: 128 * 1024 * 1024 as number,
   logLevel: "info",
-} as const satisfies ServeOptions;
+} as const;

@@ -9,7 +9,7 @@ export const REPLICA_DEFAULTS = {
   electionTimeoutMs: 400,
   heartbeatMs: 50,
   requestTimeoutMs: 2000,
-  unavailableAfterMs: Infinity,
+  unavailableAfterMs: Infinity as number,
   compactAfter: 1000,
   maxMessageSize: 16_384,
 } as const;

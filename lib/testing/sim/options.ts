@@ -1,5 +1,4 @@
 /** Options of a simulation. */
-import type { Defaults } from "../../util/defaults.ts";
 import type { LogFacts } from "../../core/node/log_facts.ts";
 import type { AnyNode, LogLevel, NodeOptions } from "../../core/node/node.ts";
 import type { Service } from "../maelstrom/services.ts";
@@ -241,19 +240,7 @@ export interface SimulationOptions {
 }
 
 /** Default values of {@linkcode SimulationOptions}. */
-export const SIMULATION_DEFAULTS: Defaults<
-  SimulationOptions,
-  | "nodes"
-  | "operations"
-  | "burst"
-  | "durationMs"
-  | "quietMs"
-  | "recoveryMs"
-  | "topology"
-  | "crashes"
-  | "checksSnapshots"
-  | "maxEvents"
-> = {
+export const SIMULATION_DEFAULTS = {
   nodes: 3,
   operations: 100,
   burst: 1,
@@ -264,7 +251,7 @@ export const SIMULATION_DEFAULTS: Defaults<
   crashes: "all",
   checksSnapshots: true,
   maxEvents: 100_000_000,
-};
+} as const;
 
 /** Limits of {@linkcode Simulation.runUntil}. The run stops as soon as any is reached. */
 export interface RunLimit {

@@ -8,14 +8,8 @@ import template from "../../../lib/commands/new/embedded/deno/deno.json" with {
   type: "json",
 };
 import { main } from "../../../lib/commands/new/main.ts";
-import { ownPackages } from "../../../lib/commands/new/packages.ts";
 import { linkedProject } from "../../../lib/commands/new/project.ts";
-import { PACKAGE_ASSETS } from "../../../lib/tools/process/assets.ts";
-import {
-  type Files,
-  pack,
-  readFiles,
-} from "../../../lib/tools/process/files.ts";
+import { type Files, readFiles } from "../../../lib/tools/process/files.ts";
 import { replaced } from "../../support/replaced.ts";
 import { root } from "../../support/root.ts";
 import { runMain } from "../../support/run_script.ts";
@@ -24,7 +18,6 @@ import {
   posixTest,
   withVariables,
 } from "../../support/languages/fakes.ts";
-import { captureConsole } from "../helpers.ts";
 
 const CLONE = resolve(fileURLToPath(root));
 const toFiles = (texts: Record<string, string>): Files =>
@@ -164,28 +157,5 @@ posixTest(
         { code: 1, stdout: "", stderr: `gyre new: ${problem}\n` },
       );
     }
-  },
-);
-
-posixTest(
-  "new: a checkout that must build its packages announces each step",
-  () => {
-    using printed = captureConsole();
-    const assets = [...PACKAGE_ASSETS, "commands.json.gz"] as const;
-    const { library, commands } = ownPackages((name, announce) => {
-      assets.forEach((asset, i) =>
-        announce?.({ asset, number: i + 1, total: assets.length })
-      );
-      return Buffer.from(pack(toFiles({ name })));
-    });
-    assertEquals(toTexts(library), { name: "library.json.gz" });
-    assertEquals(commands, join(CLONE, "dist/cli"));
-    assertEquals(printed.lines, [
-      "! Building Gyre's packages, which takes up to a minute. Later projects reuse them.",
-      "! [1/4] Bundling the player for reports …",
-      "! [2/4] Bundling the playground …",
-      "! [3/4] Bundling the library …",
-      "! [4/4] Bundling the commands …",
-    ]);
   },
 );

@@ -110,46 +110,58 @@ test("new: a linked project needs no registry after the checkout's version chang
   assertStringIncludes(stdout, '"type":"echo_ok"');
 });
 
-/** Replaces `scripts/assets.ts`. Its packages are empty. */
-const QUICK_BUILD = `
-import { pack } from "../lib/tools/process/files.ts";
-for (const name of ["npm", "cli"]) Deno.mkdirSync("gyre/dist/" + name, { recursive: true });
-Deno.writeFileSync("gyre/dist/" + Deno.args[0], pack(new Map()));
-`;
+/** Quick replacements for the scripts that build the assets. The packages are empty. */
+const QUICK_BUILDS = {
+  "playground/player.ts": 'export const buildPlayer = () => "";',
+  "playground/build.ts": 'export const build = () => ({ html: "" });',
+  "npm/library.ts": `export function buildLibrary() {
+    Deno.mkdirSync("gyre/dist/npm");
+    return new Map();
+  }`,
+  "npm/commands.ts": `export function buildCommands() {
+    if (Deno.readTextFileSync("outcome") === "fail") throw new Error("no bundler");
+    Deno.mkdirSync("gyre/dist/cli");
+    return new Map();
+  }`,
+};
 
-test("new: a checkout announces each step of building a copy on stderr, before the step", async () => {
+test("new: a checkout builds only its outdated assets, and announces each on stderr", async () => {
   await using project = new Project();
   await copyCheckout(project, `${project.dir}/gyre`);
-  project.write("gyre/scripts/assets.ts", QUICK_BUILD);
+  for (const [path, code] of Object.entries(QUICK_BUILDS)) {
+    project.write(`gyre/scripts/${path}`, code);
+  }
+  project.write("outcome", "pass");
   const create = (...args: string[]) =>
     project.deno(["run", "--quiet", "-A", "gyre/main.ts", "new", ...args]);
-  const heading =
-    "Building Gyre's packages, which takes up to a minute. Later projects reuse them.";
 
   const first = await create("first", "--copy");
-  assertEquals(first.stderr.trimEnd().split("\n"), [
-    heading,
-    "[1/4] Bundling the player for reports …",
-    "[2/4] Bundling the playground …",
-    "[3/4] Bundling the library …",
-    "[4/4] Bundling the commands …",
+  assertEquals(first.stderr.trimEnd().split("\n").sort(), [
+    "Building the commands and their parts, which takes up to a minute …",
+    "Building the library …",
+    "Building the player for reports …",
+    "Building the playground …",
   ]);
   assert(first.stdout.startsWith("Created "), first.stdout);
+  const { imports } = JSON.parse(project.read("first/deno.json"));
+  assertEquals(imports["@gyre/cli/"], "../gyre/dist/cli/");
 
   const second = await create("second", "--runtime=node");
   assertEquals([second.code, second.stderr], [0, ""]);
 
   // Only the commands are outdated now, and their build fails.
   Deno.removeSync(`${project.dir}/gyre/dist/cli`);
-  Deno.removeSync(`${project.dir}/gyre/scripts/assets.ts`);
-  Deno.utimeSync(`${project.dir}/gyre/scripts`, 0, 0);
+  project.write("outcome", "fail");
   const third = await create("third", "--runtime=node");
-  const [firstLine, step, error] = third.stderr.split("\n");
+  const [step, error] = third.stderr.split("\n");
   assertEquals(
-    [firstLine, step],
-    [heading, "[1/1] Bundling the commands …"],
+    step,
+    "Building the commands and their parts, which takes up to a minute …",
   );
-  assertStringIncludes(String(error), "can't build dist/commands.json.gz");
+  assertStringIncludes(
+    String(error),
+    "can't build dist/commands.json.gz: no bundler",
+  );
   assertEquals(third.code, 1);
 });
 

@@ -59,32 +59,9 @@ test("an asset is current until one of its own inputs changes", () => {
   }
 });
 
-test("the commands are built after their outdated parts, and each step is announced first", () => {
-  const firstStep = (times: Record<string, number>) => {
-    using _ = checkoutWith({ ...BUILT, ...FOLDERS, ...times });
-    try {
-      readAsset("commands.json.gz", (step) => {
-        throw step; // before the build starts
-      });
-    } catch (step) {
-      return step;
-    }
-  };
-  assertEquals(firstStep({ "README.md": 6 }), {
-    asset: "commands.json.gz",
-    number: 1,
-    total: 1,
-  });
-  assertEquals(firstStep({ "docs/a.md": 6 }), {
-    asset: "playground.html",
-    number: 1,
-    total: 2,
-  });
-  assertEquals(firstStep({ "lib/a.ts": 6 }), {
-    asset: "player.txt",
-    number: 1,
-    total: 4,
-  });
+test("an asset that was never built is outdated", () => {
+  using _ = checkoutWith({});
+  assertEquals(isCurrent("player.txt"), false);
 });
 
 test("a package is outdated after a change to one of its files, or without its folder", () => {
@@ -117,7 +94,7 @@ posixTest(
     process.execPath = runner;
     try {
       const { message } = assertThrows(
-        () => readAsset("player.txt", () => {}),
+        () => readAsset("player.txt"),
         Error,
       );
       assertEquals(

@@ -1,6 +1,6 @@
 /** Ordinary mistakes in both kinds of project of `gyre new` get a line in the user's file. */
 import { join } from "node:path";
-import { builtFolder } from "../../../lib/tools/process/assets.ts";
+import { assetPath } from "../../../lib/tools/process/assets.ts";
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { mkdirSync, readdirSync, symlinkSync } from "node:fs";
@@ -34,7 +34,7 @@ const KINDS: Record<string, Kind> = {
   // In Node.js, Gyre has no tracer.
   node: {
     file: "node.mjs",
-    gyre: ["node", join(builtFolder("commands.json.gz"), "gyre.js")],
+    gyre: ["node", join(assetPath("cli"), "gyre.js")],
     test: "--bin main.js",
   },
 };
