@@ -170,7 +170,7 @@ export default {
   async prepare() {
     if (!hasBrowser) Deno.exit(1);
     Deno.mkdirSync(new URL("./", file), { recursive: true });
-    Deno.writeTextFileSync(file, (await build()).html);
+    Deno.writeTextFileSync(file, await build());
     browser = await launch();
     return {
       versions: { Chromium: browser.version() },

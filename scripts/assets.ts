@@ -47,8 +47,7 @@ async function buildPlayground(): Promise<string> {
   const { build } = await load<typeof import("./playground/build.ts")>(
     "playground/build.ts",
   );
-  const { html } = await build();
-  return html;
+  return await build();
 }
 
 async function packLibrary(): Promise<Uint8Array> {

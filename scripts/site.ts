@@ -198,7 +198,7 @@ for (const path of CONTENTS.flatMap(filesOf)) {
     pages.set(pageOf(path), html);
   } else write(path, Deno.readFileSync(join(root, path)));
 }
-write("playground.html", (await build()).html);
+write("playground.html", await build());
 for (const [path, html] of pages) write(path, html);
 const dead = missing(pages);
 if (dead.length > 0) {

@@ -1,28 +1,19 @@
 // deno-lint-ignore-file no-import-prefix -- not in deno.json, so that only this task downloads it
 /** Builds the playground as a single HTML file. */
 import { createHash } from "node:crypto";
-import { gzipSync } from "node:zlib";
 import { minify } from "npm:terser@5.51.4";
 import { readApi } from "./api.ts";
 import { bundle, escaped, fill } from "./parts.ts";
 import { documentation } from "./documentation.ts";
 
 const root = new URL("../../", import.meta.url);
-/** A built page. */
-export interface Playground {
-  html: string;
-  /** The size of the compressed page, in bytes. */
-  gzipped: number;
-  /** The part of this size that the editor needs. */
-  editor: number;
-}
 
 /**
- * Builds the page.
+ * Builds the page, and returns its HTML.
  *
  * @throws {Error} The bundler fails.
  */
-export async function build(): Promise<Playground> {
+export async function build(): Promise<string> {
   const [template, style, main, worker, painter, code, api] = await Promise.all(
     [
       Deno.readTextFile(new URL("playground/index.html", root)),
@@ -50,11 +41,7 @@ export async function build(): Promise<Playground> {
   };
   let html = template.replace("HASH-OF-MAIN", hash).replace(/^ +/gm, "");
   for (const [id, text] of Object.entries(parts)) html = fill(html, id, text);
-  return {
-    html,
-    gzipped: gzipSync(html, { level: 9 }).length,
-    editor: gzipSync(editor, { level: 9 }).length,
-  };
+  return html;
 }
 
 /**

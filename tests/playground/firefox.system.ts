@@ -2,9 +2,9 @@
 import { pathToFileURL } from "node:url";
 import { FAULT_KINDS } from "../../lib/testing/sim/mod.ts";
 import { encodeLink } from "../../lib/testing/sim/link.ts";
+import { readAsset } from "../../lib/tools/process/assets.ts";
 import { LESSONS } from "../../playground/lessons/mod.ts";
 import { createRun } from "../../playground/runs.ts";
-import { build } from "../../scripts/playground/build.ts";
 import { hasFirefox, launchFirefox } from "../support/browser.ts";
 import { assertSameHash, openPlayground } from "./playground.ts";
 
@@ -16,7 +16,7 @@ Deno.test({
   sanitizeResources: false,
   fn: async () => {
     const path = Deno.makeTempFileSync({ suffix: ".html" });
-    Deno.writeTextFileSync(path, (await build()).html);
+    Deno.writeFileSync(path, readAsset("playground.html"));
     const file = pathToFileURL(path);
     await using browser = await launchFirefox();
     const playground = await openPlayground(browser, file);

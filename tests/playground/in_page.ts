@@ -2,10 +2,7 @@
 import { pathToFileURL } from "node:url";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only this task downloads it
 import type { Browser, Page } from "npm:playwright-core@1.66.1";
-import {
-  build,
-  type Playground as Built,
-} from "../../scripts/playground/build.ts";
+import { readAsset } from "../../lib/tools/process/assets.ts";
 import { hasBrowser, isFirefox, launch } from "../support/browser.ts";
 import {
   type Look,
@@ -15,13 +12,13 @@ import {
 } from "./playground.ts";
 
 /** The playground as `deno task playground` builds it. */
-export const built: Built = await build();
+export const html: string = readAsset("playground.html").toString();
 
 /** The file that the pages open. */
 export const file: URL = pathToFileURL(
   Deno.makeTempFileSync({ prefix: "gyre-playground-", suffix: ".html" }),
 );
-Deno.writeTextFileSync(file, built.html);
+Deno.writeTextFileSync(file, html);
 
 /** Chromium, if it is installed. */
 export const browser: Browser | undefined = hasBrowser

@@ -38,7 +38,7 @@ export async function photographReaper(
   dir: string,
 ): Promise<Uint8Array> {
   const file = pathToFileURL(join(dir, "playground.html"));
-  Deno.writeTextFileSync(file, (await build()).html);
+  Deno.writeTextFileSync(file, await build());
   const playground = await openPlayground(browser, file, WINDOW);
   const { page } = playground;
   await playground.openLesson(leak.title);

@@ -5,9 +5,7 @@ import { encodeLink } from "../../../lib/testing/sim/link.ts";
 import { createRun } from "../../../playground/runs.ts";
 import { outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";
-import { built, inAnyPage, inPage } from "../in_page.ts";
-
-const { html } = built;
+import { html, inAnyPage, inPage } from "../in_page.ts";
 
 Deno.test("its style sheet is minified, without comments", () => {
   const style = /<style[^>]*>([^]*?)<\/style>/.exec(html)![1]!;

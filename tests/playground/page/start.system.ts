@@ -1,13 +1,17 @@
 /** The first impression: the size, what fits where, the start page and the Raft demo. */
 import { assert, assertEquals } from "@std/assert";
+import { gzipSync } from "node:zlib";
 import { encodeLink } from "../../../lib/testing/sim/link.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { RAFT_DEMO } from "../../../playground/runs.ts";
-import { built, inPage } from "../in_page.ts";
+import { html, inPage } from "../in_page.ts";
 import type { Playground } from "../playground.ts";
 
 Deno.test("it has at most 464 kB gzipped, and 240 kB without the editor", () => {
-  const { gzipped, editor } = built;
+  const sizeOf = (text: string) => gzipSync(text, { level: 9 }).length;
+  const [, editorCode] = / id="editor-code">([^]*?)<\/script>/.exec(html)!;
+  const gzipped = sizeOf(html);
+  const editor = sizeOf(editorCode!);
   assert(gzipped <= 464_000, `${gzipped} B`);
   assert(gzipped - editor <= 240_000, `${gzipped - editor} B`);
 });
