@@ -4,7 +4,7 @@ import { chmodSync, cpSync, rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { quoted } from "../../lib/tools/util/shell.ts";
 import { documented, patternOf } from "../support/documented.ts";
-import { byForm } from "../support/form.ts";
+import { byForm, isFull } from "../support/form.ts";
 import { GYRE } from "../support/gyre.ts";
 import { readFromRoot, root } from "../support/root.ts";
 import { Project } from "../support/source_project.ts";
@@ -67,10 +67,15 @@ Deno.test("exercises: the loop grades each folder, whatever files a student adds
     },
   });
   for (const name of ["correct", "faulty"]) {
+    // In the short form, the search above is the only one of a folder in Go.
+    if (isFull) {
+      project.write({
+        [`students/go-${name}/main.go`]: project.read(`go/${name}/main.go`),
+        [`students/go-${name}/node/node.go`]: project.read("go/node/node.go"),
+        [`students/go-${name}/go.mod`]: project.read("go/go.mod"),
+      });
+    }
     project.write({
-      [`students/go-${name}/main.go`]: project.read(`go/${name}/main.go`),
-      [`students/go-${name}/node/node.go`]: project.read("go/node/node.go"),
-      [`students/go-${name}/go.mod`]: project.read("go/go.mod"),
       [`students/py-${name}/main.py`]: project.read(`python/${name}.py`),
       [`students/py-${name}/node.py`]: project.read("python/node.py"),
       [`students/py-${name}/gyre.json`]: weakening,
@@ -83,12 +88,11 @@ Deno.test("exercises: the loop grades each folder, whatever files a student adds
     ${loop!.replace("--seeds 200", `--seeds ${byForm(6, 200)}`)}`;
   const { stdout, stderr } = await project.run(["sh", "-c", script]);
   assertEquals(stdout.trimEnd().split("\n"), [
-    "0 students/go-correct/",
-    "1 students/go-faulty/",
+    ...byForm([], ["0 students/go-correct/", "1 students/go-faulty/"]),
     "0 students/py-correct/",
     "1 students/py-faulty/",
   ], stderr);
-  for (const name of ["go-correct", "py-faulty"]) {
+  for (const name of [byForm("py-correct", "go-correct"), "py-faulty"]) {
     const { passed } = JSON.parse(project.read(`${name}.json`));
     assertEquals(passed, name.endsWith("correct"));
   }

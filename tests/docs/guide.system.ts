@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { cpSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { patternOf } from "../support/documented.ts";
-import { isFull } from "../support/form.ts";
+import { byForm, isFull } from "../support/form.ts";
 import { readFromRoot, root } from "../support/root.ts";
 import { Project } from "../support/source_project.ts";
 
@@ -20,6 +20,11 @@ function steady(command: string, text: string) {
   // A timeline has a time only where it changes.
   return text.trimEnd().replace(/[\d.]+ s(?= +\S+ → )/g, "")
     .replace(UNINSTALLED, "gyre").replace(/ +/g, " ").replace(figures, "N");
+}
+
+/** In the short form, a search of a correct node tries fewer seeds. */
+function shortened(command: string): string {
+  return command.replace("--seeds 100", `--seeds ${byForm(10, 100)}`);
 }
 
 function applyDiff(project: Project, lines: string[]) {
@@ -51,7 +56,10 @@ async function follow(text: string, env: Record<string, string> = {}) {
       continue;
     }
     const command = lines.shift()!.replace("$ gyre ", "");
-    const { code, stdout, stderr } = await project.gyre(command, env);
+    const { code, stdout, stderr } = await project.gyre(
+      shortened(command),
+      env,
+    );
     const shown = patternOf(steady(command, lines.join("\n")));
     assert(
       shown.test(`${steady(command, stdout)}\n`),

@@ -3,13 +3,14 @@ import type { Checks, Stage } from "./check.ts";
 import { BASICS, TESTS } from "./checks/basics.ts";
 import { LONG } from "./checks/long.ts";
 import { PACKAGES } from "./checks/packages.ts";
-import { EACH_LANGUAGE, PROGRAMS } from "./checks/programs.ts";
+import { BEFORE_GO, EACH_LANGUAGE, PROGRAMS } from "./checks/programs.ts";
 import { REAL_TIME } from "./checks/real_time.ts";
 
 /** The stages run in this order. */
 export const STAGES: readonly Stage[] = [
   { title: "Basics", checks: BASICS, jobs: 3, isRequired: true },
   { title: "Tests", checks: TESTS, jobs: 1, isRequired: true },
+  { title: "Linters, browsers and Python", checks: BEFORE_GO, jobs: 2 },
   { title: "In each language", checks: EACH_LANGUAGE, jobs: 1 },
   {
     title: "With other programs",

@@ -5,11 +5,15 @@
 import { assertEquals } from "@std/assert";
 import { cpSync, rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { QUICK_COMPILER } from "../support/languages/go_compiler.ts";
 import { root } from "../support/root.ts";
 import { succeed } from "../support/succeed.ts";
 
 /** This version of mypy still knows the standard library of Python 3.8. */
 const PYTHON_TOOLS = ["ruff==0.17.9", "mypy==1.14.1"];
+const GO_VARIABLES = Object.entries(QUICK_COMPILER).map((pair) =>
+  pair.join("=")
+);
 const JAVA_FORMAT = "2.0.0";
 const TOOLS = fileURLToPath(new URL("dist/linters", root));
 
@@ -25,7 +29,7 @@ function runnerIn(folder: string, ...variables: string[]) {
 Deno.test("Python passes ruff format, ruff check and mypy --strict", async () => {
   await succeed(["python3", "-m", "venv", `${TOOLS}/python`]);
   const run = runnerIn(folderOf("python"), `PATH=${TOOLS}/python/bin`);
-  await run("pip install", ...PYTHON_TOOLS);
+  await run("pip install --no-compile", ...PYTHON_TOOLS);
   await run("ruff format --no-cache --diff");
   await run("ruff check --no-cache");
   const others = [
@@ -48,10 +52,20 @@ Deno.test("Python passes ruff format, ruff check and mypy --strict", async () =>
 });
 
 Deno.test("Go passes gofmt and go vet", async () => {
-  // hold.go compiles only for WebAssembly, and the other files for any system.
-  const run = runnerIn(folderOf("go"), "GOOS=wasip1", "GOARCH=wasm");
+  const run = runnerIn(folderOf("go"), ...GO_VARIABLES);
   assertEquals(await run("gofmt -d ."), "");
   await run("go vet ./...");
+  // The command above has skipped the packages that compile only for WebAssembly.
+  const inWasm = runnerIn(
+    folderOf("go"),
+    ...GO_VARIABLES,
+    "GOOS=wasip1",
+    "GOARCH=wasm",
+  );
+  const listedBy = async (runner: typeof run) =>
+    new Set((await runner("go list ./...")).trim().split("\n"));
+  const skipped = (await listedBy(inWasm)).difference(await listedBy(run));
+  await inWasm("go vet", ...skipped);
 });
 
 Deno.test("the solutions in Go pass gofmt and go vet", async () => {
@@ -62,7 +76,7 @@ Deno.test("the solutions in Go pass gofmt and go vet", async () => {
       "tests/end_to_end/mutants/go",
     ]
   ) {
-    const run = runnerIn(fileURLToPath(new URL(path, root)));
+    const run = runnerIn(fileURLToPath(new URL(path, root)), ...GO_VARIABLES);
     assertEquals(await run("gofmt -d ."), "");
     await run("go vet ./...");
   }
@@ -84,7 +98,11 @@ Deno.test("Rust passes rustfmt and Clippy", async () => {
 });
 
 Deno.test("Java passes google-java-format and javac -Xlint", async () => {
-  const run = runnerIn(folderOf("jvm"));
+  // These programs end too soon to gain from the optimizing compiler.
+  const run = runnerIn(
+    folderOf("jvm"),
+    "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
+  );
   await run(
     "mvn --batch-mode org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy",
     `-Dartifact=com.google.googlejavaformat:google-java-format:${JAVA_FORMAT}:jar:all-deps`,

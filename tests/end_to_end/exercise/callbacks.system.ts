@@ -3,7 +3,8 @@ import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { delimiter } from "node:path";
 import process from "node:process";
-import { byForm } from "../../support/form.ts";
+import { shareGyre } from "../../gallery/gyre.ts";
+import { byForm, isFull } from "../../support/form.ts";
 import { Project } from "../../support/source_project.ts";
 import {
   MINORS,
@@ -17,6 +18,7 @@ const SOLUTION = Deno.readTextFileSync(
   new URL("solutions/thread.py", import.meta.url),
 );
 const TEST = "test --virtual-time --seed 1";
+const SUBJECT = "-w callbacks --bin main.py";
 const ROUNDS = 10;
 const CALLBACK = "lambda reply: None";
 const ON_TIMEOUT = 'callback({"type": "error", "code": 0})';
@@ -269,6 +271,14 @@ const RACES: Record<string, [verdict: RegExp, ...Change[]]> = {
   ],
 };
 
+function projectWith(changes: readonly Change[]): Project {
+  const source = changes.reduce((text, [old, replacement]) => {
+    assert(text.includes(old), `thread.py lacks ${old}`);
+    return text.replace(old, replacement);
+  }, SOLUTION);
+  return new Project({ "main.py": source });
+}
+
 for (const minor of byForm([9], MINORS)) {
   const environment = await provideEnvironment(minor);
   if (environment === undefined) continue; // styles.system.ts reports that
@@ -276,17 +286,12 @@ for (const minor of byForm([9], MINORS)) {
   const test = (name: string, fn: () => Promise<void>) =>
     Deno.test(`Python 3.${minor}: ${name}`, fn);
 
+  const server = shareGyre({ PATH });
   const gyre = async (command: string, changes: readonly Change[]) => {
-    const source = changes.reduce((text, [old, replacement]) => {
-      assert(text.includes(old), `thread.py lacks ${old}`);
-      return text.replace(old, replacement);
-    }, SOLUTION);
-    using project = new Project({ "main.py": source });
-    const { stdout } = await project.gyre(
-      `${command} -w callbacks --bin main.py`,
-      { PATH },
-    );
-    return stdout;
+    using project = projectWith(changes);
+    const args = `${command} ${SUBJECT}`.split(" ");
+    const { stdout, stderr } = await server.run(project.folder, args);
+    return stdout || stderr;
   };
 
   for (const [name, [verdict, ...changes]] of Object.entries(MISTAKES)) {
@@ -350,9 +355,11 @@ for (const minor of byForm([9], MINORS)) {
 
   test("Gyre sees the calls in real time, too", async () => {
     const [wrong, right] = await Promise.all(
-      [[NEVER_CALLS], []].map((changes) =>
-        gyre("test --time-limit 5", changes)
-      ),
+      [[NEVER_CALLS], []].map(async (changes) => {
+        using project = projectWith(changes);
+        const line = `test --time-limit 5 ${SUBJECT}`;
+        return (await project.gyre(line, { PATH })).stdout;
+      }),
     );
     match(wrong!, /never called it/);
     match(
@@ -363,12 +370,19 @@ for (const minor of byForm([9], MINORS)) {
 
   test("a search doesn't fail the correct solution", async () =>
     match(
-      await gyre(`sim --strict --seeds ${byForm(8, 40)}`, []),
+      await gyre(`sim --strict --seeds ${byForm(4, 40)}`, []),
       /^All \d+ seeds passed in [\d.]+ s\./,
     ));
 
-  // A watch searches four seeds in a row.
   for (const [name, [verdict, ...changes]] of Object.entries(RACES)) {
+    test(`a search finds ${name}`, async () =>
+      match(
+        await gyre("sim --seed 1 --seeds 8 --shrink-seconds 0", changes),
+        verdict,
+      ));
+
+    if (!isFull) continue;
+    // A watch searches four seeds in a row.
     test(`at most one of ${ROUNDS} short searches misses ${name}`, async () => {
       const misses: string[] = [];
       for (let round = 0; round < ROUNDS; round++) {

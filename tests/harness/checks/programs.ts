@@ -2,6 +2,60 @@
 import { BINARY, type Checks, tests } from "../check.ts";
 
 /**
+ * Go compiles its standard library on first use, and again in each process that
+ * starts before that has ended. So of these checks, only the first uses Go.
+ */
+export const BEFORE_GO: Checks = {
+  "lint-languages": {
+    does: "format, lint and types of the Python, Go, Rust and Java in lib/",
+    details:
+      "It needs Python's venv, Go, rustfmt, Clippy, JDK 17 or later, and Maven. It installs the other tools in dist/linters/.",
+    full: tests("repository/embedded.system"),
+  },
+  "browser": {
+    does:
+      "the playground, the reports and the static site, in Chromium and Firefox",
+    details:
+      "Afterwards, look at the pictures, which playground/README.md lists.",
+    full: tests(
+      "playground/groups/*",
+      "playground/site.system",
+      "playground/firefox.system",
+      "tools/report/pages/player.system",
+      "tools/report/pages/report_page.system",
+    ),
+    short: tests(
+      "playground/page/start.system",
+      "playground/page/verdicts.system",
+      "playground/firefox.system",
+      "tools/report/pages/player.system",
+      "tools/report/pages/report_page.system",
+    ),
+    // Each page works. The fast tests have the playground's model and its verdicts, and the full form its layout.
+    shortTests: [
+      "gzipped",
+      "five nodes elect",
+      "wrong echo after a reload",
+      "in Firefox",
+      "plays all messages",
+      "reports in a browser",
+    ],
+  },
+  "python": {
+    does:
+      "Python programs in unusual styles, and reapers, with all that Gyre adds",
+    details:
+      "The short form uses Python 3.9, and the full form each version from 3.8 on. It needs commands such as python3.9, or else micromamba. It installs gevent in dist/pythons/.",
+    full: tests(
+      "tools/languages/python/styles.system",
+      "tools/languages/python/counts.system",
+      "end_to_end/exercise/callbacks.system",
+    ),
+    reuses: BINARY,
+  },
+};
+
+/**
  * Each of these keeps all cores busy. Side by side, they make Gyre exceed its
  * limits in real time, such as that for the experiments on a thread switch.
  */
@@ -74,60 +128,12 @@ export const PROGRAMS: Checks = {
     ),
     short: tests("gallery/programs.system", "gallery/suggestions.system"),
   },
-  "python": {
-    does:
-      "Python programs in unusual styles, and reapers, with all that Gyre adds",
-    details:
-      "The short form uses Python 3.9, and the full form each version from 3.8 on. It needs commands such as python3.9, or else micromamba. It installs gevent in dist/pythons/.",
-    full: tests(
-      "tools/languages/python/styles.system",
-      "tools/languages/python/counts.system",
-      "end_to_end/exercise/callbacks.system",
-    ),
-    reuses: BINARY,
-  },
-  "lint-languages": {
-    does: "format, lint and types of the Python, Go, Rust and Java in lib/",
-    details:
-      "It needs Python's venv, Go, rustfmt, Clippy, JDK 17 or later, and Maven. It installs the other tools in dist/linters/.",
-    full: tests("repository/embedded.system"),
-  },
-  "browser": {
-    does:
-      "the playground, the reports and the static site, in Chromium and Firefox",
-    details:
-      "Afterwards, look at the pictures, which playground/README.md lists.",
-    full: tests(
-      "playground/groups/*",
-      "playground/site.system",
-      "playground/firefox.system",
-      "tools/report/pages/player.system",
-      "tools/report/pages/report_page.system",
-    ),
-    short: tests(
-      "playground/page/start.system",
-      "playground/page/verdicts.system",
-      "playground/firefox.system",
-      "tools/report/pages/player.system",
-      "tools/report/pages/report_page.system",
-    ),
-    // Each page works. The fast tests have the playground's model, and the full form its layout.
-    shortTests: [
-      "gzipped",
-      "five nodes elect",
-      "leak stays",
-      "wrong echo after a reload",
-      "keeps a drop",
-      "in Firefox",
-      "plays all messages",
-      "reports in a browser",
-    ],
-  },
   "guide": {
     does:
       "the commands and the output of the README and the guides; needs Go and Python",
     details:
       "It applies the changes of docs/guide.md to examples/broadcast/, runs the guide's commands, and compares their output.",
     full: tests("docs/guide.system", "docs/exercises.system"),
+    reuses: BINARY,
   },
 };

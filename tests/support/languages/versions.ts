@@ -1,4 +1,4 @@
-/** Provides each supported version of Python, with gevent, in `dist/pythons/`. */
+/** Provides each supported version of Python in `dist/pythons/`. */
 import { fileURLToPath } from "node:url";
 import { outcome } from "../outcome.ts";
 import { root } from "../root.ts";
@@ -39,18 +39,44 @@ export async function provideEnvironment(
   });
   await lock.lock(true);
   const python = `${environment}/bin/python3`;
-  if (!await runs(python, "-m", "pip", "--version")) {
+  if (!await runs(python, "--version")) {
     const base = await provideInterpreter(minor);
     if (base === undefined) return undefined;
-    await succeed([base, "-m", "venv", "--clear", environment]);
+    await succeed([
+      base,
+      "-m",
+      "venv",
+      "--clear",
+      "--without-pip",
+      environment,
+    ]);
   }
-  await succeed([python, "-m", "pip", "install", ...PACKAGES]);
   return environment;
 }
 
+/** Installs gevent in a virtual environment. */
+export async function installGevent(environment: string): Promise<void> {
+  const python = `${environment}/bin/python3`;
+  const pip = [python, "-m", "pip"] as const;
+  if (!await runs(...pip, "--version")) {
+    await succeed([python, "-m", "ensurepip"]);
+  }
+  await succeed([...pip, "install", ...PACKAGES]);
+}
+
+/** Returns the path of an installed interpreter that can install pip. */
+async function findInterpreter(minor: number): Promise<string | undefined> {
+  const code = "import ensurepip, sys; print(sys.executable)";
+  // A shim of pyenv starts only the version that is selected.
+  const env = { PYENV_VERSION: `3.${minor}` };
+  const ended = await outcome([`python3.${minor}`, "-c", code], { env })
+    .catch(() => undefined);
+  return ended?.code === 0 ? ended.stdout.trim() : undefined;
+}
+
 async function provideInterpreter(minor: number): Promise<string | undefined> {
-  const installed = `python3.${minor}`;
-  if (await runs(installed, "-c", "import ensurepip")) return installed;
+  const installed = await findInterpreter(minor);
+  if (installed !== undefined) return installed;
   if (!await runs("micromamba", "--version")) return undefined;
   const prefix = `${FOLDER}/conda-3.${minor}`;
   await succeed([

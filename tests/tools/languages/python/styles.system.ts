@@ -7,7 +7,10 @@ import { basename, delimiter } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { installPauses } from "../../../../lib/tools/languages/python/pauses.ts";
+import {
+  installPauses,
+  readReport,
+} from "../../../../lib/tools/languages/python/pauses.ts";
 import { installModules } from "../../../../lib/tools/languages/python/probe.ts";
 import type { Variables } from "../../../../lib/tools/languages/runtime.ts";
 import {
@@ -21,6 +24,7 @@ import {
 import { byForm } from "../../../support/form.ts";
 import { Project } from "../../../support/source_project.ts";
 import {
+  installGevent,
   MINORS,
   provideEnvironment,
 } from "../../../support/languages/versions.ts";
@@ -34,6 +38,8 @@ const UNCHECKED = /^# unchecked: (.*?)(?: before 3\.(\d+))?$/m;
 /** Matches the races that a pass names, except those that no pause can reach. */
 const UNPAUSED_RACES = /races (?!inside libraries).*?(?= \()/g;
 const SEEDS = byForm(4, 20);
+/** The short form searches one style whose reports are lost, and one that reports a gap in its pauses. */
+const SEARCHED = byForm(["redirected_stderr.py", "uses_locals.py"], STYLES);
 const REQUESTS = 40;
 /** A program that is still running after this time is stuck. */
 const LIMIT_MS = 120_000;
@@ -83,9 +89,8 @@ class Style extends Project {
     };
     const withPauses = installPauses(folder);
     return {
-      "nothing": {},
+      ...byForm({}, { "nothing": {}, "the observer": observer }),
       "pauses": withPauses({}, atEachLine),
-      "the observer": observer,
       "the observer and pauses": withPauses(observer, atEachLine),
       "the probe": { ...modules, [PROBE_VARIABLE]: this.path("requests") },
     };
@@ -97,12 +102,16 @@ function requestLine(id: number): string {
   return `${JSON.stringify({ src: "c1", dest: "n0", body })}\n`;
 }
 
-/** Sends a burst of requests in real time. Each must get its own id, and the exit must be clean. */
+/**
+ * Sends a burst of requests in real time. Each must get its own id, and the exit must be clean.
+ *
+ * @returns Whether the node has reported that it left out pauses.
+ */
 async function assertServes(
   style: Style,
   addition: string,
   variables: Variables,
-): Promise<void> {
+): Promise<boolean> {
   const child = spawn("python3", [style.main], {
     cwd: style.folder,
     env: { ...style.env, ...variables },
@@ -111,11 +120,13 @@ async function assertServes(
   const closed = once(child, "close");
   const lines: string[] = [];
   const log: string[] = [];
+  let hasGap = false;
   const probed = Promise.withResolvers<void>();
   createInterface(child.stdout).on("line", (line) => lines.push(line));
   createInterface(child.stderr).on("line", (line) => {
     const report = parseProbeLine(line);
     if (report && "end" in report) probed.resolve();
+    hasGap ||= "gap" in (readReport(line) ?? {});
     if (!line.startsWith("gyre-")) log.push(line);
   });
   child.stdin.on("error", () => {}); // The exit code shows a crash.
@@ -132,6 +143,7 @@ async function assertServes(
   assertEquals(lines.length, REQUESTS, evidence);
   const ids = lines.map((line) => JSON.parse(line).body.id);
   assertEquals(new Set(ids).size, REQUESTS, evidence);
+  return hasGap;
 }
 
 async function assertPassesSearch(style: Style, minor: number): Promise<void> {
@@ -156,19 +168,28 @@ for (const minor of byForm([9], MINORS)) {
     });
     continue;
   }
+  await installGevent(environment);
   for (const name of STYLES) {
     const title = `Python 3.${minor}: ${basename(name, ".py")}`;
-    Deno.test(`${title} passes a search, which names the pauses that it left out`, async () => {
-      using style = new Style(name, environment);
-      await assertPassesSearch(style, minor);
-    });
+    Deno.test(
+      `${title} passes a search, which names the pauses that it left out`,
+      { ignore: !SEARCHED.includes(name) },
+      async () => {
+        using style = new Style(name, environment);
+        await assertPassesSearch(style, minor);
+      },
+    );
 
     Deno.test(`${title} works with each of Gyre's additions`, async () => {
       using style = new Style(name, environment);
       const runs = Object.entries(style.additions())
         .map(([addition, env]) => assertServes(style, addition, env));
       await Promise.allSettled(runs); // The folder must outlive all of them.
-      await Promise.all(runs);
+      assertEquals(
+        (await Promise.all(runs)).includes(true),
+        style.keepsStderr && style.uncheckedIn(minor).length > 0,
+        "a node reports a gap in its pauses exactly if its comment names one",
+      );
     });
   }
 }

@@ -3,6 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import process from "node:process";
 import { MAX_BYTES } from "../../../../lib/tools/process/native/checkpoint_store.ts";
 import { PLAIN_RUNS } from "../../../../lib/tools/process/native/traced_guests.ts";
 import { createRunFolder } from "../../../../lib/tools/process/run_folder.ts";
@@ -11,6 +12,7 @@ import {
   SEEDS_PER_GENERATION,
 } from "../../../../lib/tools/process/start_variants.ts";
 import { byForm } from "../../../support/form.ts";
+import { QUICK_COMPILER } from "../../../support/languages/go_compiler.ts";
 import { PYTHON, transcriptOf } from "../../../support/process/transcript.ts";
 
 /** Seeds whose first process has the same variant, and so the same checkpoint. */
@@ -103,7 +105,10 @@ for (const [name, code] of Object.entries(PYTHON_PROGRAMS)) {
 for (const flag of byForm(["-race"], ["-race", "-buildmode=pie"])) {
   inFolder(`Go with ${flag}`, (cwd) => {
     writeFileSync(join(cwd, "main.go"), GO);
-    execFileSync("go", ["build", flag, "-o", "program", "main.go"], { cwd });
+    execFileSync("go", ["build", flag, "-o", "program", "main.go"], {
+      cwd,
+      env: { ...process.env, ...QUICK_COMPILER },
+    });
     return assertSameRuns([join(cwd, "program")], join(cwd, "program"));
   });
 }

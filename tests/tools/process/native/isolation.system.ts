@@ -2,7 +2,9 @@
 import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { openMachine } from "../../../../lib/tools/process/open_machine.ts";
-import { echoInPython, run } from "../../../support/gyre.ts";
+import { shareGyre } from "../../../gallery/gyre.ts";
+import { BIN, echoInPython } from "../../../support/gyre.ts";
+import { temporaryFolder } from "../../../support/permissions.ts";
 import { PYTHON, transcriptOf } from "../../../support/process/transcript.ts";
 
 Deno.test("native: sockets fail as without a network, and nothing arrives outside", async () => {
@@ -81,13 +83,16 @@ const NODES: Record<string, [string, string, number, RegExp]> = {
   ],
 };
 
+const gyre = shareGyre();
+
 for (const [name, [before, inLoop, code, line]] of Object.entries(NODES)) {
   Deno.test(`--virtual-time: ${name}`, async () => {
     const node = echoInPython(
       `import ctypes, os, socket, time\n${before}`,
       inLoop,
     );
-    const ended = await run("1 --seed 1", [PYTHON, "-c", node]);
+    const args = ["test", "1", "--seed", "1", ...BIN, PYTHON, "--", "-c", node];
+    const ended = await gyre.run(temporaryFolder(), args);
     match(ended.stdout.split("\n")[0]!, line);
     assertEquals(ended.code, code);
   });

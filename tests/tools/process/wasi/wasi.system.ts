@@ -2,10 +2,10 @@
 import { assertEquals } from "@std/assert";
 import { match, notDeepEqual } from "node:assert/strict";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { shareGyre } from "../../../gallery/gyre.ts";
 import { seed } from "../../../support/form.ts";
+import { QUICK_COMPILER } from "../../../support/languages/go_compiler.ts";
 import { outcome } from "../../../support/outcome.ts";
-import { root } from "../../../support/root.ts";
 import { forever } from "../../../support/process/assembler.ts";
 import {
   print,
@@ -13,7 +13,6 @@ import {
   withProgram,
 } from "../../../support/process/wasi_programs.ts";
 
-const MAIN = fileURLToPath(new URL("main.ts", root));
 const EXIT = { valid: 0, unknown: 2, failed: 255 };
 const directory = Deno.makeTempDirSync({ prefix: "gyre-wasi-" });
 addEventListener(
@@ -28,17 +27,18 @@ async function build(folder: string, target: string): Promise<string> {
     ["go", "build", "-buildvcs=false", "-o", bin, target],
     {
       cwd: new URL(`../../../fixtures/${folder}`, import.meta.url),
-      env: { GOOS: "wasip1", GOARCH: "wasm" },
+      env: { ...QUICK_COMPILER, GOOS: "wasip1", GOARCH: "wasm" },
     },
   );
   assertEquals(code, 0, stderr);
   return bin;
 }
 
-const [bugs, echo] = await Promise.all([
-  build("bugs/go/", "."),
-  build("wasi/", "main.go"),
-]);
+// Side by side, both builds would compile the standard library.
+const bugs = await build("bugs/go/", ".");
+const echo = await build("wasi/", "main.go");
+
+const gyre = shareGyre();
 
 /** Runs `gyre test`, checks its exit code, and returns its stdout. */
 async function gyreTest(
@@ -49,10 +49,7 @@ async function gyreTest(
   const [challenge, ...options] = args.split(" ");
   if (!options.includes("--seed")) options.unshift(`--seed=${seed}`);
   const command = ["test", challenge!, "--bin", bin, ...options];
-  const { code, stdout, stderr } = await outcome(
-    [Deno.execPath(), "run", "-A", MAIN, ...command],
-    { cwd: directory },
-  );
+  const { code, stdout, stderr } = await gyre.run(directory, command);
   assertEquals(code, exit, stdout + stderr);
   return stdout;
 }

@@ -19,6 +19,11 @@ const SEARCH = byForm(
 );
 /** The number of seeds that are played alone. They are the last, which have the most checkpoints. */
 const COMPARED = byForm(4, SEARCH.seeds);
+/** The outcome for each argument of the nodes. A failing run has findings to compare, as well as messages. */
+const OUTCOMES = byForm<Record<string, string>>(
+  { faulty: "invalid" },
+  { correct: "valid", faulty: "invalid" },
+);
 const CONTEXT = {
   signal: new AbortController().signal,
   isRow: false,
@@ -86,12 +91,7 @@ for (const name of ["gossip.py", "gossip.go", "gossip.mjs"]) {
     ];
     // No build of a new file is saved yet. The search gets the one that is saved here.
     await prepare(searched, "correct");
-    for (
-      const [argument, outcome] of [
-        ["correct", "valid"],
-        ["faulty", "invalid"],
-      ] as const
-    ) {
+    for (const [argument, outcome] of Object.entries(OUTCOMES)) {
       const all = await playSearches(searched, argument, [SEARCH], {
         startsAnew: false,
       });
