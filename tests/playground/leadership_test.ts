@@ -128,7 +128,7 @@ Deno.test("leadership: with disks, a majority that has crashed comes back", asyn
 });
 
 Deno.test("going from decision to decision passes an election in ten steps, and stops where a log is repaired", async () => {
-  const until = async (session: SimulatedSession, text: string) => {
+  const until = async (session: UnslicedSession, text: string) => {
     for (let count = 1; count < 50; count++) {
       if ((await session.step(true)).decision!.includes(text)) return count;
     }
