@@ -86,6 +86,32 @@ Deno.test("Python: a thread is paused at the start of its target, however it got
   assertEquals(starts.filter((line) => !places.includes(line)), []);
 });
 
+/** Visits one line each ms, in two bursts of 30, with a clock of its own. It prints the visits that pause. */
+const BURSTS = `from _gyre_pauses import pauses
+pauses.monotonic = lambda: now
+pauses.count_threads = lambda: 1
+pauses.draw = lambda line, visit: 0.5
+pauses.sleep = lambda seconds: print(visit)
+now = 0
+for visit in range(60):
+    now += 1 if visit == 30 else 0.001
+    pauses.reach(compile("", "node.py", "exec"), 1)`;
+
+Deno.test("Python: in a run that aims at a reaper, a line is paused at each of its first visits after a rest, and at no other", async () => {
+  using project = new Project({});
+  const plan = { seed: 1, share: 1, maxMs: 16, restMs: 80 };
+  const env = installPauses(project.path(".."))({}, plan);
+  const { stdout, stderr } = await outcome(["python3", "-c", BURSTS], {
+    env: env as Record<string, string>,
+  });
+  const firstVisits = [0, 1, 2, 3, 4, 5, 6, 7];
+  assertEquals(
+    stdout.trim().split("\n").map(Number),
+    [...firstVisits, ...firstVisits.map((visit) => 30 + visit)],
+    stderr,
+  );
+});
+
 for (const name of byForm(["sum_across_builtin.py"], RACY)) {
   const lines = markedLines(name, /# race/);
   Deno.test({
