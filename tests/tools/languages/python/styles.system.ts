@@ -38,8 +38,12 @@ const UNCHECKED = /^# unchecked: (.*?)(?: before 3\.(\d+))?$/m;
 /** Matches the races that a pass names, except those that no pause can reach. */
 const UNPAUSED_RACES = /races (?!inside libraries).*?(?= \()/g;
 const SEEDS = byForm(4, 20);
-/** The short form searches one style whose reports are lost, and one that reports a gap in its pauses. */
-const SEARCHED = byForm(["redirected_stderr.py", "uses_locals.py"], STYLES);
+/** The short form searches the styles that leave races unchecked. Chance decides in real time whether they report that. */
+const SEARCHED = byForm([
+  "redirected_stderr.py",
+  "signal_handlers.py",
+  "uses_locals.py",
+], STYLES);
 const REQUESTS = 40;
 /** A program that is still running after this time is stuck. */
 const LIMIT_MS = 120_000;
@@ -185,10 +189,10 @@ for (const minor of byForm([9], MINORS)) {
       const runs = Object.entries(style.additions())
         .map(([addition, env]) => assertServes(style, addition, env));
       await Promise.allSettled(runs); // The folder must outlive all of them.
-      assertEquals(
-        (await Promise.all(runs)).includes(true),
-        style.keepsStderr && style.uncheckedIn(minor).length > 0,
-        "a node reports a gap in its pauses exactly if its comment names one",
+      const hasGap = (await Promise.all(runs)).includes(true);
+      assert(
+        !hasGap || style.uncheckedIn(minor).length > 0,
+        "the node has reported a gap in its pauses, but its comments name none",
       );
     });
   }
