@@ -32,9 +32,10 @@ export function everyNth<T>(
 /** Makes `gyre sim` in this thread begin with {@linkcode seed} instead of a random one. Returns a function that undoes this. */
 export function fixFirstSeed(): () => void {
   const { getRandomValues } = crypto;
-  crypto.getRandomValues = (array) =>
+  const fill = (array: Uint32Array<ArrayBuffer>) =>
     array instanceof Uint32Array
       ? array.fill(seed)
-      : getRandomValues.call(crypto, array) as typeof array;
+      : getRandomValues.call(crypto, array);
+  Object.assign(crypto, { getRandomValues: fill });
   return () => crypto.getRandomValues = getRandomValues;
 }

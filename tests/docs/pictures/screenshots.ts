@@ -17,7 +17,7 @@ const PICTURES = {
 
 /** Reduces a PNG to a few colours, which makes the file much smaller. */
 function withPalette(png: Uint8Array, colours: number): Uint8Array {
-  const image = UPNG.decode(png);
+  const image = UPNG.decode(new Uint8Array(png).buffer);
   const { width, height } = image;
   return new Uint8Array(
     UPNG.encode(UPNG.toRGBA8(image), width, height, colours),

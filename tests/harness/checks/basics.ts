@@ -39,8 +39,15 @@ export const BASICS: Checks = {
   },
   "types": {
     does: "the types of code and examples",
-    full: "task check",
-    isPortable: true,
+    details:
+      "deno task check uses TypeScript's native compiler. With --all, Deno's own checker reads the code, too.",
+    commands: [
+      { full: "task check", isPortable: true },
+      {
+        full: "check .",
+        coveredBy: "deno task check, and the type check of a plain deno test",
+      },
+    ],
   },
   "build": {
     does:
@@ -63,8 +70,8 @@ export const BASICS: Checks = {
     commands: [
       {
         full: `${AS_TYPED} deno test`,
-        // The check types has the same files, and the check tests runs them without permissions.
-        short: `${AS_TYPED} deno test --no-check --filter=sample`,
+        // This type checks all its files. The check tests runs the others without permissions.
+        short: `${AS_TYPED} deno test --filter=sample`,
         isPortable: true,
       },
       {
@@ -120,7 +127,7 @@ export const TESTS: Checks = {
         isPortable: true,
       },
       {
-        full: "task check",
+        full: "check .",
         short: "check main.ts lib/",
         deno: OLD_DENO,
         isPortable: true,
