@@ -9,16 +9,13 @@ import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
 import { isFailingGrade } from "../diagnosis/analysis/ending.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { plural } from "../../util/plural.ts";
+import { DEADLINE_MS, LAST_START_MS } from "./comparison_limits.ts";
 import type { Engine, FlagChanges, Played } from "./engine.ts";
 import { hasOnlyRaces } from "./judge.ts";
 import { Seeds } from "./seeds.ts";
 
 /** The number of seeds that are tried within the challenge's limits. */
 const SEEDS = 60;
-/** The time after which no further seed starts, in ms. */
-const LAST_START_MS = 10_000;
-/** The time after which even running seeds are dropped, in ms. */
-const DEADLINE_MS = 15_000;
 /** The flag that leaves out the faults that no challenge has. */
 const ONLY_PARTITIONS = { faults: "partition" };
 
