@@ -1,6 +1,7 @@
 /** The compiler's messages for wrong calls of `rpc` and `send`. */
 import { assert, assertStringIncludes } from "@std/assert";
 import { temporaryFolder, test } from "../../support/permissions.ts";
+import { typeCheck } from "../../support/type_check.ts";
 
 /** Wrong bodies: the node, the body, and a part of the error. */
 const BODIES = [
@@ -32,21 +33,16 @@ function* wrongCalls(): Generator<[call: string, expected: string]> {
 
 test("the compiler names the mistake in a wrong rpc or send", async () => {
   const calls = new Map(wrongCalls());
-  const library = import.meta.resolve("../../../lib/mod.ts");
   const file = `${temporaryFolder()}/wrong.ts`;
   await Deno.writeTextFile(
     file,
     [
-      `import type { AnyNode, KvProtocol, Node } from "${library}";`,
+      'import type { AnyNode, KvProtocol, Node } from "@gyre/node";',
       "declare const typed: Node<KvProtocol>, untyped: Node, any: AnyNode;",
       ...calls.keys(),
     ].join("\n"),
   );
-  const { stderr } = await new Deno.Command(Deno.execPath(), {
-    args: ["check", "--no-config", file],
-    env: { NO_COLOR: "1" },
-  }).output();
-  const output = new TextDecoder().decode(stderr);
+  const { stderr: output } = await typeCheck([file]);
   const errors = output.split(/^TS\d+/m);
   for (const [call, expected] of calls) {
     const error = errors.find((error) => error.includes(`\n${call}`));
