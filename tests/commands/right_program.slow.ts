@@ -67,7 +67,7 @@ test("--strict fails a challenge that gyre.json has made easier", async () => {
       challenges: { "3c": { bin: "main.js", options } },
     }),
   };
-  for (const command of ["test 3c", "sim 3c --seeds 2"]) {
+  for (const command of ["test 3c", `sim 3c --seeds ${byForm(1, 2)}`]) {
     assertEquals((await gyreIn(files, command)).code, 0, command);
     const { code, json } = await gyreIn(files, `${command} --strict --json`);
     assertEquals([code, json()[0].passed], [1, false], command);
@@ -88,7 +88,7 @@ test("gyre sim tests the program of the folder, and finds out that it solves the
   for (const line of byForm(["sim"], ["sim -w callbacks", "sim"])) {
     const { code, stdout } = await gyreIn(
       files,
-      `${line} --seeds 2 --shrink-seconds 0`,
+      `${line} --seeds ${byForm(1, 2)} --shrink-seconds 0`,
     );
     assertEquals(code, 1, stdout);
     assertMatch(stdout, /Repeat: .*main\.js/);

@@ -29,7 +29,9 @@ const FOLDERS = {
   "a count for ids in gyre.json": saved({ options: { nodes: 3 } }),
 };
 
-for (const [name, files] of everyNth(3, Object.entries(FOLDERS))) {
+// The short form takes the folder in which an error can also come from gyre.json.
+// `right_program.slow.ts` and `picking/` test the errors of a folder without a program.
+for (const [name, files] of everyNth(5, Object.entries(FOLDERS), 3)) {
   test(`with ${name}, errors name only options that were typed, or suggest one`, () =>
     inFolder(files, async (cwd) => {
       const ended = await outcome([Deno.execPath(), "run", "-A", SCRIPT], {

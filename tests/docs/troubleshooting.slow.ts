@@ -1,8 +1,7 @@
 /** Users search docs/troubleshooting.md for Gyre's messages, so it must quote them exactly. */
 import { assert, assertEquals } from "@std/assert";
+import { startGyre } from "../gallery/gyre.ts";
 import { filesLike } from "../support/files.ts";
-import { TEST } from "../support/gyre.ts";
-import { outcome } from "../support/outcome.ts";
 import { temporaryFolder, test } from "../support/permissions.ts";
 import { readFromRoot } from "../support/root.ts";
 
@@ -21,6 +20,7 @@ test({
   name: "each message on the page is in Gyre's output or source",
   ignore: Deno.build.os === "windows",
   async fn() {
+    await using gyre = startGyre(false);
     const texts = [
       ...filesLike(/\.out$/, "tests/gallery/"),
       ...filesLike(/\.ts$/, "lib/"),
@@ -30,7 +30,7 @@ test({
       for (const file of files) {
         Deno.writeTextFileSync(`${cwd}/${file}`, text, { mode });
       }
-      texts.push((await outcome([...TEST, "1", "--bin", bin], { cwd })).stderr);
+      texts.push((await gyre.run(cwd, ["test", "1", "--bin", bin])).stderr);
     }
     const quotes = readFromRoot("docs/troubleshooting.md").match(
       /(?<=^> ).*/gm,

@@ -20,6 +20,7 @@ import {
   respeltResult,
 } from "./respelt_run.ts";
 import { scriptMachine } from "./script_machine.ts";
+import { WANTED } from "./selection.ts";
 import {
   ADDITIONS,
   composed,
@@ -222,8 +223,13 @@ for (const [index, entry] of entriesIn("entries").entries()) {
   // Raft's rules go by the names of the paper, and have their own tests of spellings.
   if (entry.name.startsWith("raft_")) continue;
   if (!isFull && LONG_RUNS.test(entry.name)) continue;
-  test(`spelling doesn't matter: ${entry.name}`, async () => {
-    const { messages, changesBy } = await trialOf(entry, args, seed);
+  let played: ReturnType<typeof trialOf> | undefined;
+  const trial = () => played ??= trialOf(entry, args, seed);
+  // `gallery.slow.ts` checks the cause of each entry. The rules share their ways to
+  // read messages, so half of the entries are enough for the short form.
+  const ignore = !isFull && WANTED === undefined && index % 2 === 1;
+  test(`spelling doesn't matter: ${entry.name}`, { ignore }, async () => {
+    const { messages, changesBy } = await trial();
     const random = new Random(seed, entry.name);
     const some = () => random.shuffle(CLEAR).slice(0, 2 + random.int(5));
     const alone = messages < MANY_MESSAGES
@@ -256,16 +262,20 @@ for (const [index, entry] of entriesIn("entries").entries()) {
   });
 
   if (entry.source.includes("node.key(")) {
-    test(`a store's spelling doesn't matter: ${entry.name}`, async () => {
-      const { causeWith, isDecided } = await trialOf(entry, args, seed);
-      // The runner has recorded an endless loop with its original key.
-      if (!isDecided) return;
-      const expected = causeWith(inStores({}));
-      const changed = everyNth(3, Object.entries(STORE_SPELLINGS), index)
-        .filter(([, spelling]) => causeWith(inStores(spelling)) !== expected)
-        .map(([name]) => name);
-      assertEquals(changed, [], `GYRE_SEED=${seed}, ${expected}: ${changed}`);
-    });
+    test(
+      `a store's spelling doesn't matter: ${entry.name}`,
+      { ignore },
+      async () => {
+        const { causeWith, isDecided } = await trial();
+        // The runner has recorded an endless loop with its original key.
+        if (!isDecided) return;
+        const expected = causeWith(inStores({}));
+        const changed = everyNth(3, Object.entries(STORE_SPELLINGS), index)
+          .filter(([, spelling]) => causeWith(inStores(spelling)) !== expected)
+          .map(([name]) => name);
+        assertEquals(changed, [], `GYRE_SEED=${seed}, ${expected}: ${changed}`);
+      },
+    );
   }
 
   const hardSeed = HARD_SEEDS[entry.name];

@@ -2,7 +2,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
 import { dirname } from "node:path";
-import { seed } from "../support/form.ts";
+import { isFull, seed } from "../support/form.ts";
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
 import { test } from "../support/permissions.ts";
@@ -23,29 +23,32 @@ test({
       });
 
     assertStringIncludes((await install(dirname(script))).stdout, "To remove");
-    const { stdout } = await outcome(
-      [script, "sim", "-w", "echo", "--seeds", "2", `--seed=${seed}`],
-      { cwd: Deno.makeTempDirSync({ dir: home }) }, // without a program
-    );
-    match(stdout, /^Seeds from \d+: gyre sim -w echo/m);
-
     Deno.symlinkSync(script, `${home}/maelstrom`);
     const echo = `test 1 --time-limit 0.2 --rate 100 --seed ${seed} --bin`
       .split(" ");
-    const [own, valid, crashed] = [
-      await outcome([script, ...echo, script], { cwd: home }),
-      await outcome([`${home}/maelstrom`, ...echo, script], { cwd: home }),
-      await outcome([`${home}/maelstrom`, ...echo, "/usr/bin/false"], {
-        cwd: home,
-      }),
-    ];
-    match(own.stdout, /--seed \d+\n$/);
-    match(valid.stdout, /\n\nEverything looks good! \S+\n$/);
-    const results = Deno.realPathSync(`${home}/store/current/results.edn`);
-    assertStringIncludes(
-      crashed.stdout,
-      ` jepsen results - jepsen.store Wrote ${results}\n\nAnalysis invalid!`,
+    const run = async (name: string, bin: string) =>
+      (await outcome([name, ...echo, bin], { cwd: home })).stdout;
+    match(
+      await run(`${home}/maelstrom`, script),
+      /\n\nEverything looks good! \S+\n$/,
     );
+
+    // For each change, `end_to_end/card.system.ts` runs the script under its own name,
+    // and `tools/report/terminal/terminal.process_test.ts` has Maelstrom's last lines.
+    if (isFull) {
+      const { stdout } = await outcome(
+        [script, "sim", "-w", "echo", "--seeds", "2", `--seed=${seed}`],
+        { cwd: Deno.makeTempDirSync({ dir: home }) }, // without a program
+      );
+      match(stdout, /^Seeds from \d+: gyre sim -w echo/m);
+      match(await run(script, script), /--seed \d+\n$/);
+      const crashed = await run(`${home}/maelstrom`, "/usr/bin/false");
+      const results = Deno.realPathSync(`${home}/store/current/results.edn`);
+      assertStringIncludes(
+        crashed,
+        ` jepsen results - jepsen.store Wrote ${results}\n\nAnalysis invalid!`,
+      );
+    }
 
     match((await install("")).stdout, /export PATH=.*\.local\/bin/);
 

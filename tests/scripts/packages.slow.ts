@@ -5,6 +5,7 @@ import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import config from "../../deno.json" with { type: "json" };
 import { findCache } from "../../scripts/packages.ts";
+import { byForm } from "../support/form.ts";
 import { type Outcome, outcome } from "../support/outcome.ts";
 import { temporaryFolder, test } from "../support/permissions.ts";
 import { root } from "../support/root.ts";
@@ -89,11 +90,16 @@ onlineTest(
     );
     assertEquals(failed.code, 1, failed.stdout + failed.stderr);
     assert(existsSync(join(clone.dir, "store/current/index.html")));
-    const lines = [
+    // The empty cache makes each command transpile its modules. In the short form,
+    // `repository/dependencies.process_test.ts` shows that set-up knows their packages.
+    const others = [
       "run -A scripts/assets.ts player.txt",
       "run -A main.ts sim -w echo --seeds 1 --seed 1",
       "run -A main.ts leaks --help",
-      `test --no-run ${config.test.include.join(" ")}`,
+    ];
+    const lines = [
+      ...byForm([], others),
+      `test --no-run --no-check ${config.test.include.join(" ")}`,
     ];
     for (const line of lines) {
       const { code, stderr } = await clone.deno(line);

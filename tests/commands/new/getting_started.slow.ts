@@ -1,11 +1,16 @@
 /** The project that `docs/nodes/first-node.md` describes. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
+import { startGyre } from "../../gallery/gyre.ts";
+import { isFull } from "../../support/form.ts";
 import { type Outcome, outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";
 import { Project } from "../../support/project.ts";
 import { test } from "../../support/permissions.ts";
 
-test("getting started: the documented files pass their test and a simulation", async () => {
+// For each change, `end_to_end/projects.system.ts` runs this test, and the next one simulates the node.
+test("getting started: the documented files pass their test and a simulation", {
+  ignore: !isFull,
+}, async () => {
   await using project = new Project();
   assertEquals((await project.create("node")).code, 0);
   const names = project.addGettingStarted("node");
@@ -24,13 +29,13 @@ test("getting started: the documented files pass their test and a simulation", a
 
 test("getting started: the nodes pass their challenges, and 3c needs the retries", async () => {
   await using project = new Project();
-  await project.create("node");
+  await using shared = startGyre(false);
+  const cwd = `${project.dir}/node`;
+  await shared.run(project.dir, ["new", "node"]);
   project.addGettingStarted("node");
   // The task runs the checkout's `main.ts`, so it needs the checkout's registry.
-  const gyre = (command: string): Promise<Outcome> =>
-    outcome([Deno.execPath(), "task", "gyre", ...command.split(" ")], {
-      cwd: `${project.dir}/node`,
-    });
+  const typed = (command: string): Promise<Outcome> =>
+    outcome([Deno.execPath(), "task", "gyre", ...command.split(" ")], { cwd });
   const page = Deno.readTextFileSync(new URL("docs/nodes/first-node.md", root));
 
   const runs = [
@@ -38,7 +43,7 @@ test("getting started: the nodes pass their challenges, and 3c needs the retries
   ];
   assertEquals(runs.map((run) => run[2]), ["2", "3c", "5b"]);
   for (const [, command, , verdict, requests] of runs) {
-    const { code, stdout, stderr } = await gyre(command!);
+    const { code, stdout, stderr } = await shared.run(cwd, command!.split(" "));
     assertEquals(code, 0, stdout + stderr);
     assertStringIncludes(stdout, verdict!);
     assertStringIncludes(stdout, requests!);
@@ -49,7 +54,8 @@ test("getting started: the nodes pass their challenges, and 3c needs the retries
     file,
     project.read(file).replace(/retry\(.*/, "node.send(peer, request);"),
   );
-  const { code, stdout } = await gyre(runs[1]![1]!);
+  // A process loads each module only once.
+  const { code, stdout } = await typed(runs[1]![1]!);
   assertEquals(code, 1, stdout);
   for (const line of page.match(/^(Seed 1 |Cause: ).*/gm)!) {
     assertStringIncludes(stdout, line);

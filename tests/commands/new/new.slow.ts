@@ -3,6 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { cpSync, readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { main } from "../../../lib/commands/new/main.ts";
+import { isFull } from "../../support/form.ts";
 import { CONFIG_FILES, root } from "../../support/root.ts";
 import { Project } from "../../support/project.ts";
 import { runMain } from "../../support/run_script.ts";
@@ -62,22 +63,25 @@ test("new: the tasks of a new project work, also with the documented second node
   );
 
   project.addCounter(name);
-  // Seed 22 chooses the largest run.
-  const counter = await task(["sim", "--node", "./counter.ts", "--seed", "22"]);
-  assertEquals(counter.code, 0, counter.stdout + counter.stderr);
-  assertStringIncludes(counter.stdout, "pn-counter");
   const help = await task(["start", "counter", "--help"]);
   assertStringIncludes(
     help.stdout,
     "maelstrom-node counter: counts up and down\n",
   );
+
+  // For each change, `end_to_end/projects.system.ts` simulates and tests the counter.
+  if (!isFull) return;
+  // Seed 22 chooses the largest run.
+  const counter = await task(["sim", "--node", "./counter.ts", "--seed", "22"]);
+  assertEquals(counter.code, 0, counter.stdout + counter.stderr);
+  assertStringIncludes(counter.stdout, "pn-counter");
   // `deno task verify projects` type checks it.
   const tests = await project.deno(["test", "--no-check"], { below: name });
   assertStringIncludes(tests.stdout, "3 passed | 0 failed", tests.stderr);
   assertEquals(tests.code, 0, tests.stderr);
 });
 
-test("new: works from a checkout with special characters in its path", async () => {
+test("new: a checkout may have special characters in its path, and its project needs no registry after its version changes", async () => {
   await using project = new Project();
   const checkout = `${project.dir}/it's $HOME & all`;
   await copyCheckout(project, checkout);
@@ -89,16 +93,11 @@ test("new: works from a checkout with special characters in its path", async () 
   assertEquals(setup.code, 0);
   const { links } = JSON.parse(project.read("node/deno.json"));
   assertEquals(links, [`../it's $HOME & all`]);
-});
 
-test("new: a linked project needs no registry after the checkout's version changes", async () => {
-  await using project = new Project();
-  await copyCheckout(project, `${project.dir}/gyre`);
-  await project.deno(["run", "--quiet", "-A", "gyre/main.ts", "new", "node"]);
   // No range matches this version, not even `*`.
-  const config = JSON.parse(project.read("gyre/deno.json"));
-  project.write(
-    "gyre/deno.json",
+  const config = JSON.parse(Deno.readTextFileSync(`${checkout}/deno.json`));
+  Deno.writeTextFileSync(
+    `${checkout}/deno.json`,
     JSON.stringify({ ...config, version: "2.0.0-rc.1" }),
   );
 
@@ -113,7 +112,7 @@ test("new: a linked project needs no registry after the checkout's version chang
 /** Quick replacements for the scripts that build the assets. The packages are empty. */
 const QUICK_BUILDS = {
   "playground/player.ts": 'export const buildPlayer = () => "";',
-  "playground/build.ts": 'export const build = () => ({ html: "" });',
+  "playground/build.ts": 'export const build = () => "";',
   "npm/library.ts": `export function buildLibrary() {
     Deno.mkdirSync("gyre/dist/npm");
     return new Map();

@@ -1,6 +1,7 @@
 /** A signal during a build. */
 import { assertEquals, assertThrows } from "@std/assert";
 import { fileURLToPath } from "node:url";
+import { findCache } from "../../../scripts/packages.ts";
 import { test, variable } from "../../support/permissions.ts";
 import { Project } from "../../support/project.ts";
 import { root } from "../../support/root.ts";
@@ -25,7 +26,7 @@ test({
       env: {
         PATH: `${dir}:${variable("PATH")}`,
         XDG_CACHE_HOME: `${dir}/cache`,
-        DENO_DIR: `${dir}/deno`,
+        DENO_DIR: findCache(),
       },
       stderr: "null",
     }).spawn();

@@ -4,6 +4,7 @@ import { match } from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { FILE_LIMITS } from "../../../lib/tools/process/node_files.ts";
+import { everyNth } from "../../support/form.ts";
 import { test } from "../../support/permissions.ts";
 import { inFolder } from "../../support/commands/folder.ts";
 import { gyreIn, nodeWith } from "../../support/commands/repository.ts";
@@ -17,11 +18,12 @@ Deno.symlinkSync(import.meta.filename, "link" + Deno.pid);
 $&`,
 );
 
+// Both commands keep the files in `conclude.ts`, so the short form runs only the first.
 for (
-  const command of [
+  const command of everyNth(2, [
     "test 1 --time-limit 0.3",
     "sim 1 --seed 1 --shrink-seconds 0",
-  ]
+  ])
 ) {
   test({
     name: `gyre ${command} keeps the nodes' files up to the limit, and says so`,

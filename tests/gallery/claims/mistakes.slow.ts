@@ -1,6 +1,7 @@
 /** Checks the claims about small mistakes that have no entry in the gallery. */
 import { assertEquals } from "@std/assert";
 import { fileURLToPath } from "node:url";
+import { everyNth } from "../../support/form.ts";
 import { latestRun } from "../../support/latest_run.ts";
 import { test } from "../../support/permissions.ts";
 import { startGyre } from "../gyre.ts";
@@ -12,12 +13,17 @@ import { runsIn } from "./run.ts";
 const NAME = "mistakes.cjs";
 const LISTS = "test -w txn-list-append --node-count 1 --rate 50";
 const REGISTERS = "test -w txn-rw-register --node-count 1 --rate 50";
-const CASES: readonly [mistake: string, command: string][] = [
+type Case = readonly [mistake: string, command: string];
+/** These reach the kinds of claims that no entry has. */
+const OWN_KINDS: readonly Case[] = [
   ["needs arguments", "test 1"],
   ["selects a pipe", "test 1"],
   ["greets early", "test 1 --node-count 2"],
   ["refuses some", REGISTERS],
   ["retries for a while", "test 1"],
+];
+/** `gallery.slow.ts` checks the same kinds of claims, so the short form takes a few of these. */
+const OTHERS: readonly Case[] = [
   ["invents a value", "test 3a"],
   ["invents a value", "sim 3a --strict"],
   ["appends twice", "sim 3a --strict"],
@@ -39,7 +45,7 @@ test("the claims about small mistakes are true", async (t) => {
   const source = Deno.readTextFileSync(new URL(NAME, import.meta.url));
   // The node uses the library of the entries.
   const path = fileURLToPath(new URL(`../entries/${NAME}`, import.meta.url));
-  for (const [mistake, command] of CASES) {
+  for (const [mistake, command] of [...OWN_KINDS, ...everyNth(5, OTHERS)]) {
     await t.step(`${mistake}: gyre ${command}`, async () => {
       const folder = folderFor(
         { name: NAME, path, isOldBuild: false },

@@ -3,6 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { cpSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { everyNth, isFull } from "../../support/form.ts";
 import { gitIn } from "../../support/git.ts";
 import { outcome } from "../../support/outcome.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
@@ -97,6 +98,8 @@ test("faults: each gets the tests that reach it, the fastest first, and a run ca
   assertEquals(code, 2);
   assertEquals(await git("status", "--short"), "");
 
+  if (!isFull) return; // one run of the tool is enough for each change
+
   // This is what an interruption before the last fault would leave.
   const path = "dist/faults-verdicts.json";
   const stored = JSON.parse(Deno.readTextFileSync(join(cwd, path)));
@@ -108,39 +111,44 @@ test("faults: each gets the tests that reach it, the fastest first, and a run ca
   assert(resumed.stdout.endsWith(share), resumed.stdout);
 });
 
-test("faults: --since takes changed lines and new files, and a stuck test is ended", async () => {
-  const { write, git, faults } = await newProject();
-  // Later commits on main are no part of the change.
-  write("lib/names.ts", 'export const NAME = "later";\n');
-  await git("commit", "-am", "second");
-  await git("switch", "-c", "change", "HEAD~");
-  const words = FILES["lib/words.ts"];
-  write(
-    "lib/words.ts",
-    words.replace('"tested"', '{ if (isBusy()) hang(); return "tested"; }') +
-      'import { hang, isBusy } from "./is busy.ts";\nexport const added = () => "added";\n',
-  );
-  write(
-    "lib/is busy.ts",
-    `export function isBusy() { return false; }
+// Only contributors use this tool, so the test above is enough for each change.
+test(
+  "faults: --since takes changed lines and new files, and a stuck test is ended",
+  { ignore: !isFull },
+  async () => {
+    const { write, git, faults } = await newProject();
+    // Later commits on main are no part of the change.
+    write("lib/names.ts", 'export const NAME = "later";\n');
+    await git("commit", "-am", "second");
+    await git("switch", "-c", "change", "HEAD~");
+    const words = FILES["lib/words.ts"];
+    write(
+      "lib/words.ts",
+      words.replace('"tested"', '{ if (isBusy()) hang(); return "tested"; }') +
+        'import { hang, isBusy } from "./is busy.ts";\nexport const added = () => "added";\n',
+    );
+    write(
+      "lib/is busy.ts",
+      `export function isBusy() { return false; }
 export const hang = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 `,
-  );
-  const { code, stdout } = await faults(
-    "--since",
-    "main",
-    "--only",
-    "false → true",
-  );
-  assertStringIncludes(stdout, "1/1 timed out: lib/is busy.ts:1 ");
-  assertEquals(code, 0);
-  const changed = await faults("--since", "main", "--only", '" → ""');
-  assertEquals(verdictsIn(changed.stdout), [
-    "lib/words.ts:3 caught by fast",
-    "lib/words.ts:9 not reached",
-  ]);
-  assertEquals(changed.code, 1);
-});
+    );
+    const { code, stdout } = await faults(
+      "--since",
+      "main",
+      "--only",
+      "false → true",
+    );
+    assertStringIncludes(stdout, "1/1 timed out: lib/is busy.ts:1 ");
+    assertEquals(code, 0);
+    const changed = await faults("--since", "main", "--only", '" → ""');
+    assertEquals(verdictsIn(changed.stdout), [
+      "lib/words.ts:3 caught by fast",
+      "lib/words.ts:9 not reached",
+    ]);
+    assertEquals(changed.code, 1);
+  },
+);
 
 test("faults: a wrong path or commit, and tests that can't load, give no share", async () => {
   const { write, faults } = await newProject();
@@ -154,7 +162,7 @@ test("faults: a wrong path or commit, and tests that can't load, give no share",
     [["--since", "main", "--only", "typo"], "no fault matches"],
     [["lib", "--sample", "1"], "no such fixture"],
   ] as const;
-  for (const [args, message] of cases) {
+  for (const [args, message] of everyNth(4, cases)) {
     const { code, stderr } = await faults(...args);
     assertStringIncludes(stderr, message);
     assertEquals(code, 2);

@@ -40,7 +40,8 @@ async function assertSound(file: string, source: string) {
 
 test("faults: faults and probes leave valid code, and faults have unique names", async () => {
   const files = filesLike(/(?<!\.d|embedded)\.ts$/, "lib/");
-  for (const file of files.filter((_, i) => i % byForm(200, 20) === 0)) {
+  // For each change, the awkward code below is enough.
+  for (const file of byForm([], files.filter((_, i) => i % 20 === 0))) {
     await assertSound(file, Deno.readTextFileSync(new URL(file, root)));
   }
   await assertSound(

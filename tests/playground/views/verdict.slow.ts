@@ -188,7 +188,15 @@ async function assertSameVerdict(page: SimulatedPage): Promise<void> {
 
 const ROUNDS = byForm(1, 10);
 /** These lessons have long runs. The page judges them as it does the others. */
-const ONLY_IN_FULL = ["leak", "gossip", "split-brain", "election", "deposed"];
+const ONLY_IN_FULL = [
+  "leak",
+  "gossip",
+  "split-brain",
+  "election",
+  "deposed",
+  "wall-clock",
+  "stale-reads",
+];
 
 for (let index = 0; index < ROUNDS * LESSONS.length; index++) {
   const lesson = LESSONS[index % LESSONS.length]!;

@@ -1,6 +1,7 @@
 /** Correct nodes that send tens of thousands of messages are no flood. */
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch } from "node:assert/strict";
+import { byForm } from "../../support/form.ts";
 import {
   broadcast,
   every,
@@ -11,7 +12,8 @@ import { testProgram } from "../../support/runner/test_program.ts";
 
 const VIRTUAL = "3b --virtual-time --time-limit 2 --recovery-time 1";
 
-for (const copies of [1, 2]) {
+// Two copies come closer to a flood than one.
+for (const copies of byForm([2], [1, 2])) {
   Deno.test(`flood: a mesh of 25 nodes that forward the first ${copies} of each value's copies gets a verdict`, async () => {
     const mesh: FakeProgram = (node) => {
       const counts: number[] = [];

@@ -174,10 +174,11 @@ test({
     }),
 });
 
+// For each change, `../run_test.process_test.ts` covers the fallback, and the samples below reach it.
 test({
   name:
     "watch: it uses virtual time, unless the program needs the real network",
-  ignore: lacksVirtualTime,
+  ignore: lacksVirtualTime || isShort,
   async fn() {
     using server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
     const connecting = nodeWith(
@@ -200,9 +201,10 @@ test({
   },
 });
 
+// For each change, `loop.process_test.ts` shows that the samples and the program are watched.
 test({
   name: "watch: samples run again when they or the program change",
-  ignore: isWindows,
+  ignore: isWindows || isShort,
   fn: () =>
     inFolder({
       "deno.json": "{}",

@@ -11,7 +11,7 @@ import { stringifyExact } from "../../../../lib/util/exact_json.ts";
 import { test } from "../../../support/permissions.ts";
 import type { FakeNode, Fields } from "../../../support/runner/fake_machine.ts";
 import { testProgram } from "../../../support/runner/test_program.ts";
-import { isFull } from "../../../support/form.ts";
+import { everyNth, isFull } from "../../../support/form.ts";
 
 /** It stands in the middle of each huge value, so no output may have it. */
 const MIDDLE = 987654321;
@@ -91,10 +91,11 @@ const WORKLOADS = WORKLOAD_NAMES.filter((name) =>
   isFull || name !== "txn-list-append"
 );
 
-for (const workload of WORKLOADS) {
+for (const [turn, workload] of WORKLOADS.entries()) {
   test(`no output has a huge value in full: ${workload}`, async () => {
     const found: string[] = [];
-    for (const [name, mistake] of Object.entries(MISTAKES)) {
+    // In the short form, each mistake occurs in every third workload.
+    for (const [name, mistake] of everyNth(3, Object.entries(MISTAKES), turn)) {
       const { result, options, text, ...diagnosed } = await testProgram(
         `-w ${workload} --virtual-time --time-limit 1 --rate 12 --node-count 2 --concurrency 4`,
         (node) => (request) => mistake(request, workload, node),
