@@ -10,6 +10,10 @@ import {
   programOf,
   type Traits,
 } from "../../support/leaks/fake_nodes.ts";
+import { byForm } from "../../support/form.ts";
+
+/** For rules that don't depend on the size of the cluster. */
+const FEW_NODES: Setting = { nodes: byForm(2, 3) };
 
 async function textOf(traits: Partial<Traits>, setting: Setting = {}) {
   const program = programOf({ ...PLAIN, ...traits });
@@ -47,7 +51,10 @@ test("leaks: a pass names its nodes, hundreds of lost messages, and what it didn
 
 test("leaks: heartbeats don't stand in for lost RPCs, and a pass says how many there were", async () =>
   match(
-    await textOf({ spreads: "batches", intervalMs: 20_000, electionBytes: 40 }),
+    await textOf(
+      { spreads: "batches", intervalMs: 20_000, electionBytes: 40 },
+      FEW_NODES,
+    ),
     /^No leak: .* bytes? each, or \d+ for each of their [12]\d\d RPCs\)/,
   ));
 
@@ -109,11 +116,11 @@ test("leaks: without a probe, a user who has named the source is told what the p
 
 test("leaks: what is never data leaks although the run without loss keeps it, too", async () => {
   match(
-    await textOf({ leak: "goroutine" }),
+    await textOf({ leak: "goroutine" }, FEW_NODES),
     /^Leak: each request with new data leaves 1 goroutine behind, with or without loss\.\n.* ([\d,]+) goroutines after .*\nThe same run without loss kept \1 goroutines there/,
   );
   match(
-    await textOf({ leak: "never-answered" }),
+    await textOf({ leak: "never-answered" }, FEW_NODES),
     /^Leak: .*with or without loss[^]*\nCause: RPC of Maelstrom's Go library/,
   );
 });
@@ -192,9 +199,12 @@ test("leaks: a leak says so if the run with all nodes has no verdict", async () 
 });
 
 test("leaks: a verdict says whether the growth follows requests, time or the outage", async () => {
-  match(await textOf({ leak: "read" }), /It follows the requests/);
-  match(await textOf({ leak: "tick" }), /an hour\.\n.*\nIt follows time/);
-  match(await textOf({ leak: "outage" }), /^Leak: in a long outage/);
+  match(await textOf({ leak: "read" }, FEW_NODES), /It follows the requests/);
+  match(
+    await textOf({ leak: "tick" }, FEW_NODES),
+    /an hour\.\n.*\nIt follows time/,
+  );
+  match(await textOf({ leak: "outage" }, FEW_NODES), /^Leak: in a long outage/);
 });
 
 test("leaks: a storm shows its cause, and the types and directions of its messages", async () => {

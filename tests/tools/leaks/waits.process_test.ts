@@ -5,6 +5,7 @@ import { test } from "../../support/permissions.ts";
 import { experiment } from "../../support/leaks/experiment.ts";
 import type { Host, Program } from "../../support/leaks/fake_machine.ts";
 import { PLAIN, programOf } from "../../support/leaks/fake_nodes.ts";
+import { byForm, everyNth } from "../../support/form.ts";
 
 const KEPT = { file: "node.go", line: 9 };
 const MINUTE_MS = 60_000;
@@ -121,7 +122,7 @@ test("waits: a table that has room for the repeated rounds leaks beside callback
     intervalMs: 20_000,
     deadlineMs: 93_000,
   });
-  match(await textOf(program, 3), /^Leak: .*\n {2}node.go:6 /);
+  match(await textOf(program, byForm(2, 3)), /^Leak: .*\n {2}node.go:6 /);
 });
 
 test("waits: threads that timeouts leave behind are found before they exhaust the machine", async () => {
@@ -131,7 +132,7 @@ test("waits: threads that timeouts leave behind are found before they exhaust th
     intervalMs: 20_000,
     deadlineMs: 16_000,
   });
-  match(await textOf(program, 3), /^Leak: .* threads? behind/);
+  match(await textOf(program, byForm(2, 3)), /^Leak: .* threads? behind/);
 });
 
 test("waits: those threads are also found if the timeout outlasts the rounds after the wait", async () => {
@@ -141,11 +142,11 @@ test("waits: those threads are also found if the timeout outlasts the rounds aft
     spreads: "once",
     deadlineMs: 60_000,
   });
-  match(await textOf(program, 3), /^Leak: .* threads? behind/);
+  match(await textOf(program, byForm(2, 3)), /^Leak: .* threads? behind/);
 });
 
 test("waits: a timer's leak is found in a table that grows in jumps", async () => {
-  for (const intervalMs of [500, 700, 900]) {
+  for (const intervalMs of everyNth(3, [500, 700, 900], 1)) {
     const program = answering(({ heap, every }) => {
       const reserve = heap.table(KEPT, 100);
       let entries = 0;
@@ -184,9 +185,9 @@ const EXPIRIES: Record<string, (host: Host, ms: number) => () => void> = {
   },
 };
 
-for (const [style, start] of Object.entries(EXPIRIES)) {
+for (const [turn, [style, start]] of Object.entries(EXPIRIES).entries()) {
   test(`waits: entries of requests or of a timer may stay for ten minutes, with ${style}`, async () => {
-    for (const minutes of [1, 4, 10]) {
+    for (const minutes of everyNth(3, [10, 4, 1], turn)) {
       const ms = minutes * MINUTE_MS;
       const forRequests = answering((host) => start(host, ms));
       const forTicks = answering((host) =>

@@ -114,14 +114,13 @@ test("by size: threads leak if they outlast three pauses", async () => {
 test("by size: files whose timeout counts ticks don't leak, although they outlast the pauses", async () => {
   const program = node(({ usage, every }) => {
     const openedInTick = [0];
+    // Only ticks change the number of files, so the samples soon look flat.
     every(1000, () => {
+      usage.files += openedInTick[0]!;
       openedInTick.unshift(0);
       usage.files -= openedInTick.splice(16)[0] ?? 0;
     });
-    return () => {
-      usage.files += 2;
-      openedInTick[0]! += 2;
-    };
+    return () => void (openedInTick[0]! += 2);
   });
   match(await runBySize(program), /^no-leak /);
 });
