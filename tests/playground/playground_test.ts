@@ -57,7 +57,7 @@ import { SimulatedSession } from "../../playground/worker/session.ts";
 import { UnslicedSession } from "./worker/unsliced_session.ts";
 import { ShownRun } from "../../playground/worker/shown_run.ts";
 import { describeStep } from "../../playground/worker/step_text.ts";
-import { everyNth } from "../support/form.ts";
+import { byForm, everyNth, isFull } from "../support/form.ts";
 
 const options = {
   seed: 1,
@@ -464,12 +464,19 @@ Deno.test("the page has the names of all scenarios", () => {
 Deno.test("form: every write offers a new value", async () => {
   const writes: string[] = [];
   for (const workload of WORKLOADS) {
-    const run = createRun(workload, { nodes: 1, durationMs: 4000 });
+    const forms = requestsOf(workload).filter(({ fields }) =>
+      fields.some(({ value }) => value === undefined)
+    );
+    if (forms.length === 0 && !isFull) continue;
+    const run = createRun(workload, {
+      nodes: 1,
+      durationMs: 4000,
+      operations: byForm(30, 150),
+    });
     const { operations } = run.options;
     const session = new UnslicedSession(() => {});
     await session.load(run, { atMs: 3000 }, undefined);
-    for (const form of requestsOf(workload)) {
-      if (form.fields.every(({ value }) => value !== undefined)) continue;
+    for (const form of forms) {
       writes.push(`${workload} ${form.f}`);
       const offered = new Set<string>();
       let done: readonly InterventionAction[] = [];
@@ -519,11 +526,11 @@ Deno.test("lessons: a leader is crashed or cut off only after all nodes have hea
 Deno.test("new runs of the library's nodes are calm: one leader, and no request gives up early", async () => {
   const highest = async (isCalm: boolean) => {
     let term = 0;
-    for (let seed = 1; seed <= 8; seed++) {
+    for (let seed = 1; seed <= 8 && term <= 10; seed++) {
       const options = { ...RAFT_DEMO.options, seed };
       const run = { workload: "lin-kv", options, isCalm };
       const simulation = new Simulation(toSimulationOptions(run));
-      await simulation.runUntil({ atMs: 3000 });
+      await simulation.runUntil({ atMs: byForm(1500, 3000) });
       for (const { shown } of simulation.snapshot().nodes) {
         term = Math.max(term, (shown as ReplicaSnapshot).term);
       }
@@ -587,7 +594,7 @@ Deno.test("without a disk, a restarted replica is “joining” in the picture a
   await session.seek({ atMs: 700 });
   await session.intervene({ kind: "restart", node: "n0" });
   const seen = new Set<string>();
-  for (let atMs = 700; atMs < 3000; atMs += 50) {
+  for (let atMs = 700; atMs < 3000; atMs += byForm(200, 50)) {
     const { nodes: [node] } = await session.seek({ atMs });
     const { logs } = await session.panels({ logs: true });
     const log = logs!.find((one) => one.node === "n0");
@@ -631,7 +638,7 @@ Deno.test("logs: show the latest entries and the commit index, also of an isolat
   }
 });
 
-for (const seed of [1, 2, 3, 4]) {
+for (const seed of byForm([3, 4], [1, 2, 3, 4])) {
   Deno.test(`a run stops at the first event that violates a check, and marks it: seed ${seed}`, async () => {
     const run = createRun("g-counter", {
       nodes: 3,
@@ -808,7 +815,13 @@ Deno.test("help: lists all requests and replies of all workloads", async () => {
   const workloads = WORKLOADS.filter((name) => baseWorkload(name) === name);
   assertEquals(Object.keys(EXCHANGES).sort(), workloads.toSorted());
   for (const workload of workloads) {
-    const run = createRun(workload, { nodes: 3, durationMs: 8000 });
+    const run = createRun(workload, {
+      nodes: 3,
+      ...byForm(
+        { durationMs: 2000, operations: 40 },
+        { durationMs: 8000, operations: 150 },
+      ),
+    });
     /** The fields of each type of request and reply. */
     const seen: Record<string, string[]> = {};
     const onTrace = (line: string) => {

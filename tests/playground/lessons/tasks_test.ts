@@ -5,6 +5,7 @@ import type { Frame } from "../../../playground/frame.ts";
 import { findLeader } from "../../../playground/lessons/lesson.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { loadAt } from "../worker/loaded.ts";
+import { byForm } from "../../support/form.ts";
 
 /** A change, a function that returns one once it is possible, or a time to wait in ms. */
 type Step =
@@ -12,7 +13,7 @@ type Step =
   | ((frame: Frame) => InterventionAction | undefined)
   | number;
 
-/** Takes the steps, and returns whether the task is done within 6 s. */
+/** Takes the steps, and returns whether the task is done soon after. */
 async function isDoneAfter(id: string, steps: Step[]): Promise<boolean> {
   const lesson = LESSONS.find((lesson) => lesson.id === id)!;
   let { session, frame } = await loadAt(lesson.fromMs ?? 0, lesson.run);
@@ -28,11 +29,13 @@ async function isDoneAfter(id: string, steps: Step[]): Promise<boolean> {
     ({ frame } = await session.intervene(act(frame)!));
   }
   const intervalMs = lesson.run.source === undefined ? 2000 : 500; // Raft is slower
-  for (let waitedMs = 0; waitedMs <= 6000; waitedMs += intervalMs) {
+  // The client of `deposed` gives up after 1 s.
+  const limitMs = id === "deposed" ? byForm(2000, 6000) : 6000;
+  for (let waitedMs = 0; waitedMs <= limitMs; waitedMs += intervalMs) {
+    if (waitedMs > 0) await wait(intervalMs);
     const panels = await session.panels({ made: true });
     if (panels.breaks) frame = await session.goToBreak();
     if (lesson.isDone({ frame, panels })) return true;
-    await wait(intervalMs);
   }
   return false;
 }

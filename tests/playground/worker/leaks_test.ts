@@ -160,7 +160,7 @@ Deno.test("leaks: a pile that a crash has freed is none", async () => {
 });
 
 Deno.test("leaks: in the lesson, the pile grows for five minutes, until the run ends", async () => {
-  const { session } = await loadAt(0, leak.run);
+  const { session } = await loadAt(300_000, leak.run);
   const { nodes, nowMs } = await playToEnd(session);
   assert(nowMs > 300_000 && nowMs < 330_000);
   assert(nodes[0]!.pending > 2000 && nodes[1]!.pending < 12);

@@ -5,6 +5,7 @@ import { strip } from "../../../playground/editor/strip.ts";
 import type { Frame } from "../../../playground/frame.ts";
 import type { ScriptedRun } from "../../../playground/protocol.ts";
 import type { SimulatedSession } from "../../../playground/worker/session.ts";
+import { stopClock } from "../../support/stopped_clock.ts";
 import { runScript } from "./samples.ts";
 import { UnslicedSession } from "./unsliced_session.ts";
 
@@ -25,8 +26,9 @@ export async function loadAt(
   return { session, frame };
 }
 
-/** Plays at full speed, and returns the last frame. */
+/** Plays at full speed in one slice of time, and returns the last frame. */
 export async function playToEnd(session: SimulatedSession): Promise<Frame> {
+  using _ = stopClock();
   let frame = await session.advance(Infinity);
   while (!frame.ended) frame = await session.advance(Infinity);
   return frame;
