@@ -120,6 +120,18 @@ export function runMain(main: Command, ...args: string[]): Promise<Outcome> {
   return runCaptured(async () => Deno.exit(await main(args, self)), args);
 }
 
+/** Runs a script's function as {@linkcode runScriptIn} runs the script. It returns the exit code. */
+export function runMainIn(
+  cwd: string,
+  main: (args: string[]) => Promise<number>,
+  ...args: string[]
+): Promise<Outcome> {
+  return runCaptured(async () => {
+    const restore = replace(process, { cwd: () => cwd });
+    Deno.exit(await main(args).finally(restore));
+  }, args);
+}
+
 function runCaptured(
   start: () => Promise<unknown>,
   args: string[],

@@ -5,7 +5,7 @@ import { SIM } from "../../../lib/commands/sim/flags.ts";
 import { describeOwnNodes } from "../../../lib/commands/sim/own_nodes.ts";
 import { programsIn } from "../../../lib/tools/languages/programs.ts";
 import { parseWithoutHelp } from "../../../lib/util/command_line.ts";
-import { folderWith } from "../../support/languages/fakes.ts";
+import { folderWith, posixTest } from "../../support/languages/fakes.ts";
 import { testInOwnProcess, workingIn } from "../../support/own_process.ts";
 import { words } from "../helpers.ts";
 
@@ -73,15 +73,11 @@ testInOwnProcess(
   },
 );
 
-testInOwnProcess(
-  import.meta,
+posixTest(
   "own nodes: Gyre doesn't search a huge folder for programs",
   () => {
     const notes = Array.from({ length: 300 }, (_, i) => [`f${i}/a/b.py`, NODE]);
-    const found = inFolder(
-      Object.fromEntries(notes),
-      () => programsIn(".", 10),
-    );
+    const found = programsIn(folderWith(Object.fromEntries(notes)), 10);
     assertEquals(found.length, 5);
   },
 );

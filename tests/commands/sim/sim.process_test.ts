@@ -4,8 +4,18 @@ import { plan } from "../../../lib/tools/search/nodes/plan.ts";
 import { diagram } from "../../../lib/testing/sim/mod.ts";
 import { quoted } from "../../../lib/tools/util/shell.ts";
 import { test } from "../../support/permissions.ts";
-import { directory, ECHO, lib, sim, simFile, write } from "./sim_task.ts";
+import {
+  directory,
+  ECHO,
+  lib,
+  sim,
+  simFile,
+  simWithoutScript,
+  write,
+} from "./sim_task.ts";
 import { byForm } from "../../support/form.ts";
+
+const FEW_OPS = byForm(["--ops", "20"], []);
 
 test("sim: a seed gives the same output, --trace and --diagram each time", async () => {
   const run = async (name: string) => {
@@ -94,7 +104,16 @@ test("sim: --node runs a module's export `setUp` or its default export", async (
   const counter = (start: string, echo: string) =>
     `${start} (node: any) { node.on("echo", ({ body }: any) => ({ echo: ${echo} })); }`;
   const run = (file: string, ...options: string[]) =>
-    sim("--node", file, "--workload", "echo", "--seed", "1", ...options);
+    sim(
+      "--node",
+      file,
+      "--workload",
+      "echo",
+      "--seed",
+      "1",
+      ...FEW_OPS,
+      ...options,
+    );
   for (const start of ["export default function", "export function setUp"]) {
     const file = write(start, counter(start, "body.echo"));
     const { code, stdout } = await run(file, "--seeds", "2");
@@ -262,7 +281,7 @@ test("sim: a node that fails under all kinds of faults gets a hint about --fault
   const run = (...options: string[]) =>
     sim(
       ...["--node", file, "--workload", "broadcast", "--nodes", "2"],
-      ...["--seed", "1", "--shrink-seconds", "0", ...options],
+      ...["--seed", "1", "--shrink-seconds", "0", ...FEW_OPS, ...options],
     );
   const [all, many, chosen] = await Promise.all([
     run(),
@@ -379,7 +398,7 @@ test("sim: an invalid option prints one line that names it and exits with 2", as
     [["--ops", "1e9"], "--ops must be a whole number from 0 to 1000000, not"],
   ];
   await Promise.all(cases.map(async ([args, text]) => {
-    const { code, stdout, stderr } = await sim(...args);
+    const { code, stdout, stderr } = await simWithoutScript(...args);
     assertEquals(
       [code, stdout.replace(/^This search tests .*\n/, "")],
       [2, ""],

@@ -1,6 +1,7 @@
 /** Runs `deno task sim` in a temporary folder. */
+import { sim as main } from "../../../lib/commands/sim/main.ts";
 import { outcome } from "../../support/outcome.ts";
-import { runScriptIn } from "../../support/run_script.ts";
+import { runMainIn, runScriptIn } from "../../support/run_script.ts";
 import { temporaryFolder } from "../../support/permissions.ts";
 
 export const script = new URL(
@@ -13,6 +14,10 @@ const emptyDirectory = temporaryFolder();
 
 export const sim = (...args: string[]) =>
   runScriptIn(directory, script, ...args);
+
+/** Calls the script's function. That saves an `import()`, but leaves uncaught errors unhandled. */
+export const simWithoutScript = (...args: string[]) =>
+  runMainIn(directory, (args) => main(args, ["deno", "task", "sim"]), ...args);
 
 /** Runs the task in a process. Its folder has none of the tests' modules, which could pass for programs. */
 export const simProcess = (...args: string[]) =>

@@ -14,6 +14,7 @@ import {
 import { linKv } from "../../../lib/protocols/solutions/lin_kv.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 import { recordingMachine } from "../../support/raft/replicas.ts";
+import { byForm } from "../../support/form.ts";
 
 /** Delivers a forged message from each other member. */
 function forge(raft: Raft, payload: Payload): void {
@@ -40,7 +41,7 @@ function invent(raft: Raft): void {
   });
 }
 
-/** The violation of each property: some nodes run the function every 10 ms from 4 s on. */
+/** The violation of each property: some nodes run the function every 10 ms once the cluster works. */
 const BROKEN: Record<
   string,
   [nodes: string[], (raft: Raft) => void]
@@ -85,13 +86,17 @@ Deno.test("raftChecks: every property has a test", () => {
 });
 
 for (const [property, [nodes, harm]] of Object.entries(BROKEN)) {
+  // Earlier, an invented entry violates another property first.
+  const fromMs = property === "state-machine-safety"
+    ? 4000
+    : byForm(1500, 4000);
   const simulate = async (seed: number) => {
     const { violations } = await new Simulation({
       seed,
       setUp: (node) => {
         linKv(node);
         node.every(10, () => {
-          if (node.now() > 4000 && nodes.includes(node.nodeId)) {
+          if (node.now() > fromMs && nodes.includes(node.nodeId)) {
             harm(raftOf(node)!);
           }
         });
@@ -102,7 +107,7 @@ for (const [property, [nodes, harm]] of Object.entries(BROKEN)) {
       checks: raftChecks,
       // The other nodes must continue without the leader in this case.
       faults: property === "read-linearizability"
-        ? [{ kind: "partition", shape: "single", at: 4000, until: 9000 }]
+        ? [{ kind: "partition", shape: "single", at: fromMs, until: 9000 }]
         : [],
     }).run();
     return violations.map(({ check }) => check);

@@ -4,11 +4,14 @@ import type { Table } from "../../support/maelstrom/verdicts.ts";
 import { simulate } from "../../fixtures/verdicts/simulate.ts";
 import table from "../../fixtures/verdicts/table.json" with { type: "json" };
 import { BY_NAME, VARIANTS } from "../../fixtures/verdicts/variants.ts";
+import { byForm } from "../../support/form.ts";
 
 const JUDGED = table as Table;
 
 /** Some faults show only with some seeds. */
 const SEEDS = 3;
+/** A correct node needs all its seeds, and most of the time. */
+const SEEDS_OF_CORRECT = byForm(1, SEEDS);
 
 Deno.test("table.json has a current verdict for each node, and each workload has at least six nodes", () => {
   for (const [workload, variants] of Object.entries(VARIANTS)) {
@@ -33,7 +36,8 @@ for (const [name, variant] of BY_NAME) {
       stricter === undefined || maelstrom === "valid",
       "the table explains a difference that there is not",
     );
-    const { outcome, reason } = await simulate(variant, SEEDS);
+    const seeds = expected ? SEEDS_OF_CORRECT : SEEDS;
+    const { outcome, reason } = await simulate(variant, seeds);
     assertEquals(outcome === "pass", expected, `${variant.why} ${reason}`);
   });
 }

@@ -6,6 +6,7 @@ import {
 } from "@std/assert";
 import { diagram, diagrams, Simulation } from "../../../lib/testing/sim/mod.ts";
 import { SCENARIOS } from "../../../lib/testing/sim/scenarios/scenarios.ts";
+import { byForm } from "../../support/form.ts";
 
 const event = (t: number, e: string, more: Record<string, unknown> = {}) =>
   JSON.stringify({ t, e, ...more });
@@ -67,7 +68,10 @@ Deno.test("diagram: a message to a node that is down ends at its lane, and anoth
 
 Deno.test("diagram: is well-formed SVG", async () => {
   for (
-    const [name, operations] of [["callbacks", 20], ["lin-kv", 300]] as const
+    const [name, operations] of [
+      ["callbacks", 20],
+      ["lin-kv", byForm(30, 300)],
+    ] as const
   ) {
     const trace: string[] = [];
     await new Simulation({

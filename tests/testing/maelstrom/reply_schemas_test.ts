@@ -34,6 +34,7 @@ import {
   type Workload,
 } from "../../../lib/testing/sim/mod.ts";
 import { parseExact } from "../../../lib/util/exact_json.ts";
+import { byForm } from "../../support/form.ts";
 
 type Fields = Record<string, unknown>;
 
@@ -62,6 +63,7 @@ async function run(
     seed: 1,
     nodes: 1,
     workload,
+    ...byForm({ operations: 40, durationMs: 2000, quietMs: 500 }, {}),
     setUp(node) {
       const on: <B>(type: string, handler: Handler<B>) => void = node.on
         .bind(node);

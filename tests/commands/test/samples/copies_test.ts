@@ -6,6 +6,7 @@ import { samplesOnPage } from "../../../../lib/commands/test/samples/page.ts";
 import { compare } from "../../../../lib/tools/runner/samples/compare.ts";
 import { UsageError } from "../../../../lib/util/command_line.ts";
 import { SAMPLES } from "../../../support/samples.ts";
+import { byForm } from "../../../support/form.ts";
 
 const read = (page: string) => samplesOnPage(linesIn(page, "task"));
 const parsed = (lines: readonly string[]) =>
@@ -100,7 +101,7 @@ function assertBlamesPage(page: string, message: string) {
 }
 
 Deno.test("samples: no width of a window makes a correct program fail", () => {
-  for (let width = 20; width < 130; width++) {
+  for (let width = 20; width < 130; width += byForm(5, 1)) {
     const atSpaces = new RegExp(`(?=.{${width + 1}})(.{1,${width}}) `, "g");
     const anywhere = new RegExp(`.{${width}}(?=.)`, "g");
     for (const page of [PASTED, MARKDOWN]) {

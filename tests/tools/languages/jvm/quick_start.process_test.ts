@@ -38,7 +38,7 @@ END`;
 function jarWith(count: number, ...others: string[]): Uint8Array {
   const classes = Array.from({ length: count }, (_, i) => `app/C${i}.class`);
   const files = [...classes, ...others].map((name) => [name, new Uint8Array()]);
-  return zipSync(Object.fromEntries(files));
+  return zipSync(Object.fromEntries(files), { level: 0 });
 }
 
 /** Installs a JDK and a node, until the result is disposed of. */

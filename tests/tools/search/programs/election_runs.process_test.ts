@@ -46,14 +46,17 @@ function apply(data: Map<unknown, unknown>, body: Fields): Fields {
  * the heartbeats takes over without that data.
  */
 const primary =
-  ({ failsOver }: { failsOver: boolean }): FakeProgram => (node) => {
+  (
+    { failsOver, tickMs = 100 }: { failsOver: boolean; tickMs?: number },
+  ): FakeProgram =>
+  (node) => {
     const data = new Map<unknown, unknown>();
     let leader: string | undefined;
     let silentTicks = 0;
     const rank = () => node.peers.filter((peer) => peer < node.id).length;
     const findLeader = () => leader ??= [node.id, ...node.peers].sort()[0]!;
     const tick = async () => {
-      await node.sleep(100);
+      await node.sleep(tickMs);
       if (failsOver && node.id && silentTicks++ === 5 + 3 * rank()) {
         for (const peer of node.peers) node.send(peer, { type: "vote" });
         leader = node.id;
@@ -214,7 +217,10 @@ const refusing =
   (
     node,
   ) => {
-    const handle = primary({ failsOver: false })(node);
+    // Gyre waits long for these nodes, so heartbeats take most of the time.
+    const handle = primary({ failsOver: false, tickMs: byForm(500, 100) })(
+      node,
+    );
     let count = 0;
     return (body, src) => {
       const isAtLeader = "key" in body &&
