@@ -201,7 +201,7 @@ test({
   },
 });
 
-// For each change, `loop.process_test.ts` shows that the samples and the program are watched.
+// For each change, `samples.process_test.ts` and `loop.process_test.ts` show that both are watched.
 test({
   name: "watch: samples run again when they or the program change",
   ignore: isWindows || isShort,
