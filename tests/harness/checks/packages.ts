@@ -86,7 +86,7 @@ export const PACKAGES: Checks = {
         full: tests(
           "end_to_end/projects.system",
         ),
-        shortTests: ["loosest", "strictest", "binary"],
+        shortTests: ["loosest", "strictest", "binary", "first project"],
         isPortable: true,
       },
       {
