@@ -9,7 +9,6 @@ import { experiment, type Setting } from "../../support/leaks/experiment.ts";
 import type { Host, Program } from "../../support/leaks/fake_machine.ts";
 import { PLAIN, programOf } from "../../support/leaks/fake_nodes.ts";
 import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
-import { byForm } from "../../support/form.ts";
 
 const CALLBACK = { file: "node.go", line: 5 };
 const QUEUED = { file: "node.go", line: 6, unit: "goroutine" };
@@ -105,9 +104,7 @@ test("leaks: memory that stays for long is measured, and is a leak in the reaper
     /^No leak: .*\nReplies .*\nNot checked: .*--verbose lists \d+ more/,
   );
   match(
-    (await run(programOf({ ...PLAIN, spreads: "once", deadlineMs: 500_000 }), {
-      nodes: byForm(2, 3),
-    }))
+    (await run(programOf({ ...PLAIN, spreads: "once", deadlineMs: 500_000 })))
       .text,
     /^No leak: memory stops growing, but that of a lost message stays for about (500|4[89]0) s\.\n {2}node.go:5 /,
   );

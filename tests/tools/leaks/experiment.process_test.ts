@@ -10,10 +10,6 @@ import {
   programOf,
   type Traits,
 } from "../../support/leaks/fake_nodes.ts";
-import { byForm } from "../../support/form.ts";
-
-/** For rules that don't depend on the size of the cluster. */
-const FEW_NODES: Setting = { nodes: byForm(2, 3) };
 
 async function textOf(traits: Partial<Traits>, setting: Setting = {}) {
   const program = programOf({ ...PLAIN, ...traits });
@@ -51,10 +47,7 @@ test("leaks: a pass names its nodes, hundreds of lost messages, and what it didn
 
 test("leaks: heartbeats don't stand in for lost RPCs, and a pass says how many there were", async () =>
   match(
-    await textOf(
-      { spreads: "batches", intervalMs: 20_000, electionBytes: 40 },
-      FEW_NODES,
-    ),
+    await textOf({ spreads: "batches", intervalMs: 20_000, electionBytes: 40 }),
     /^No leak: .* bytes? each, or \d+ for each of their [12]\d\d RPCs\)/,
   ));
 
@@ -116,11 +109,11 @@ test("leaks: without a probe, a user who has named the source is told what the p
 
 test("leaks: what is never data leaks although the run without loss keeps it, too", async () => {
   match(
-    await textOf({ leak: "goroutine" }, FEW_NODES),
+    await textOf({ leak: "goroutine" }),
     /^Leak: each request with new data leaves 1 goroutine behind, with or without loss\.\n.* ([\d,]+) goroutines after .*\nThe same run without loss kept \1 goroutines there/,
   );
   match(
-    await textOf({ leak: "never-answered" }, FEW_NODES),
+    await textOf({ leak: "never-answered" }),
     /^Leak: .*with or without loss[^]*\nCause: RPC of Maelstrom's Go library/,
   );
 });
@@ -199,12 +192,9 @@ test("leaks: a leak says so if the run with all nodes has no verdict", async () 
 });
 
 test("leaks: a verdict says whether the growth follows requests, time or the outage", async () => {
-  match(await textOf({ leak: "read" }, FEW_NODES), /It follows the requests/);
-  match(
-    await textOf({ leak: "tick" }, FEW_NODES),
-    /an hour\.\n.*\nIt follows time/,
-  );
-  match(await textOf({ leak: "outage" }, FEW_NODES), /^Leak: in a long outage/);
+  match(await textOf({ leak: "read" }), /It follows the requests/);
+  match(await textOf({ leak: "tick" }), /an hour\.\n.*\nIt follows time/);
+  match(await textOf({ leak: "outage" }), /^Leak: in a long outage/);
 });
 
 test("leaks: a storm shows its cause, and the types and directions of its messages", async () => {

@@ -5,7 +5,7 @@ import { test } from "../../support/permissions.ts";
 import { experiment } from "../../support/leaks/experiment.ts";
 import type { Host, Program } from "../../support/leaks/fake_machine.ts";
 import { PLAIN, programOf } from "../../support/leaks/fake_nodes.ts";
-import { byForm, everyNth } from "../../support/form.ts";
+import { everyNth } from "../../support/form.ts";
 
 const KEPT = { file: "node.go", line: 9 };
 const MINUTE_MS = 60_000;
@@ -122,7 +122,7 @@ test("waits: a table that has room for the repeated rounds leaks beside callback
     intervalMs: 20_000,
     deadlineMs: 93_000,
   });
-  match(await textOf(program, byForm(2, 3)), /^Leak: .*\n {2}node.go:6 /);
+  match(await textOf(program, 3), /^Leak: .*\n {2}node.go:6 /);
 });
 
 test("waits: threads that timeouts leave behind are found before they exhaust the machine", async () => {
@@ -132,7 +132,7 @@ test("waits: threads that timeouts leave behind are found before they exhaust th
     intervalMs: 20_000,
     deadlineMs: 16_000,
   });
-  match(await textOf(program, byForm(2, 3)), /^Leak: .* threads? behind/);
+  match(await textOf(program, 3), /^Leak: .* threads? behind/);
 });
 
 test("waits: those threads are also found if the timeout outlasts the rounds after the wait", async () => {
@@ -142,7 +142,7 @@ test("waits: those threads are also found if the timeout outlasts the rounds aft
     spreads: "once",
     deadlineMs: 60_000,
   });
-  match(await textOf(program, byForm(2, 3)), /^Leak: .* threads? behind/);
+  match(await textOf(program, 3), /^Leak: .* threads? behind/);
 });
 
 test("waits: a timer's leak is found in a table that grows in jumps", async () => {

@@ -2,28 +2,12 @@
 import { doesNotMatch, equal, match } from "node:assert/strict";
 import { test } from "../../../support/permissions.ts";
 import type { Host, Program } from "../../../support/leaks/fake_machine.ts";
-import {
-  calling,
-  keeping,
-  KEPT,
-  PASS,
-  textOf as textOfRun,
-} from "./late_nodes.ts";
-import type { Setting } from "../../../support/leaks/experiment.ts";
-import { byForm } from "../../../support/form.ts";
-
-const NODES = byForm(2, 3);
-
-const textOf = (program: Program, setting: Setting = {}) =>
-  textOfRun(program, { nodes: NODES, ...setting });
+import { calling, keeping, KEPT, PASS, textOf } from "./late_nodes.ts";
 
 test("leaks: a late reply that stays is named with each kind of probe and time", async () => {
-  const settings = [
-    { nodes: byForm(4, 5) },
-    { isSampled: true },
-    { isRealTime: true },
-  ];
-  for (const setting of settings) {
+  for (
+    const setting of [{ nodes: 5 }, { isSampled: true }, { isRealTime: true }]
+  ) {
     match(
       await textOf(calling(keeping(["late"])), setting),
       /^Leak: each reply that arrives late .*\n {2}node.go:9 .* late replies\nLate replies cause it/,
@@ -90,5 +74,5 @@ test("leaks: a node that allocates only at its first late reply needs only one f
     return keeping(["late"], 1)(host);
   });
   match(await textOf(counting), PASS);
-  equal(starts, NODES * 5);
+  equal(starts, 3 * 5);
 });
