@@ -13,7 +13,7 @@ import config from "../deno.json" with { type: "json" };
 export const BUNDLED: Readonly<Record<string, Record<string, string>>> = {
   "lib/commands/picking/stated/shell_words": { "shell-quote": "MIT" },
   "lib/commands/shared/user_text": { "@exodus/bytes": "MIT" },
-  "lib/tools/languages/javascript/source_map_codec": {
+  "lib/tools/languages/javascript/source_map": {
     "@jridgewell/sourcemap-codec": "MIT",
   },
   "lib/tools/languages/jvm/zip": { fflate: "MIT" },

@@ -1,7 +1,4 @@
-/**
- * Reads a file that a user has saved with an editor. The npm package has this
- * file as a bundle, so that it needs no other package.
- */
+/** Reads a file that a user has saved with an editor. */
 import { readFileSync } from "node:fs";
 // The specifier is complete, because projects that link to Gyre don't have its import map.
 // deno-lint-ignore no-import-prefix

@@ -140,7 +140,7 @@ function findStdinReaders(files: readonly SourceFile[]): Set<string> {
 
 /**
  * Whether a folder is the copy of Gyre that `gyre new` puts into a project. Its
- * templates would look like nodes.
+ * modules would look like nodes.
  */
 function isCopyOfGyre(folder: string): boolean {
   return basename(folder) === "gyre" && hasGyreManifest(folder);

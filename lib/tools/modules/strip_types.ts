@@ -1,8 +1,5 @@
 // deno-lint-ignore-file no-import-prefix -- projects that link to Gyre don't have its import map
-/**
- * Turns TypeScript into JavaScript. The npm package has this file as a bundle,
- * so that it needs no other package.
- */
+/** Turns TypeScript into JavaScript. */
 import { transform } from "npm:sucrase@3.35.1";
 
 /**

@@ -31,6 +31,8 @@ export const PACKAGES: Checks = {
           "the library has",
           "their archives",
           "client for NATS",
+          "shares its classes",
+          "the same projects",
           "Node.js: ",
           "Chromium: ",
           "strictest",

@@ -8,7 +8,7 @@ import { listFaults } from "./list_faults.ts";
 export const PRODUCT_FOLDERS: readonly string[] = ["lib", "playground"];
 
 /** Faults in these files would change nothing that runs. */
-const NOT_CODE = /\.d\.ts$|\/embedded\/|^lib\/util\/embedded\.ts$/;
+const NOT_CODE = /\.d\.ts$|\/embedded\/|^lib\/tools\/util\/embedded\.ts$/;
 
 /** These run with the `_test.ts` files. The gallery is the longest, so it starts first. */
 const OTHER_TESTS = [

@@ -1,4 +1,4 @@
-/** Splits a line into shell words. The npm package has this file as a bundle, so that it needs no other package. */
+/** Splits a line into shell words. */
 // The specifier is complete, because projects that link to Gyre don't have its import map.
 // deno-lint-ignore no-import-prefix
 import parse from "npm:shell-quote@1.12.1/parse.js";

@@ -6,7 +6,9 @@ import { orElse } from "../../../util/or_else.ts";
 import { isFile, textOf } from "../shared/folders.ts";
 import { JAVASCRIPT_NEWLINE } from "../shared/line_breaks.ts";
 import { isOwnFile } from "../shared/own_files.ts";
-import { decode } from "./source_map_codec.ts";
+// The specifier is complete, because projects that link to Gyre don't have its import map.
+// deno-lint-ignore no-import-prefix
+import { decode } from "npm:@jridgewell/sourcemap-codec@1.6.0";
 
 /**
  * A source file may be this much newer than its output, in ms, and still count

@@ -1,7 +1,4 @@
-/**
- * The WASI library. The npm package has this file as a bundle, so that it needs
- * no other package.
- */
+/** The WASI library. */
 // The specifier is complete, because projects that link to Gyre don't have its
 // import map.
 export {

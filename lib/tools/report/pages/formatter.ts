@@ -1,7 +1,4 @@
-/**
- * Colours source code, and formats Markdown. The npm package has this file as a
- * bundle, so that it needs no other package.
- */
+/** Colours source code, and formats Markdown. */
 // The specifiers are complete, because projects that link to Gyre don't have its import map.
 // deno-lint-ignore-file no-import-prefix
 // @ts-types="./highlight.d.ts"
