@@ -8,7 +8,7 @@ import { REAL_TIME } from "./checks/real_time.ts";
 
 /** The stages run in this order. */
 export const STAGES: readonly Stage[] = [
-  { title: "Basics", checks: BASICS, jobs: 3, isRequired: true },
+  { title: "Basics", checks: BASICS, jobs: 4, isRequired: true },
   { title: "Tests", checks: TESTS, jobs: 1, isRequired: true },
   { title: "Linters, browsers and Python", checks: BEFORE_GO, jobs: 2 },
   { title: "In each language", checks: EACH_LANGUAGE, jobs: 1 },

@@ -6,7 +6,8 @@ import { FURTHER_GROUPS } from "../groups/members.ts";
 const ORDINARY_SHELL =
   "On Linux, it runs on a terminal, with only HOME, PATH, TERM and the settings for registries and certificates. It fails if Deno asks for a permission.";
 
-const SLOW = `${AS_TYPED} deno ${tests("**/*.slow")}`;
+/** The gallery takes longest, so it starts first. */
+const SLOW = `${AS_TYPED} deno ${tests("gallery/gallery.slow", "**/*.slow")}`;
 /** For each change, the `.process_test.ts` file of the same name covers the rules of these slow tests. */
 const ONLY_IN_FULL = [
   "commands/no_stack",

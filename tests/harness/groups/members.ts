@@ -17,11 +17,13 @@ export const COMMAND_TESTS: Record<keyof typeof COMMANDS, string> = {
   status: "tests/commands/cluster_commands.process_test.ts",
 };
 
-/** The starts of the paths in each group. The first match counts. */
+/** The starts of the paths in each group. The first match counts. No group should take much longer than the others. */
 const PATHS = {
   core: config.test.include,
-  library: ["tests/protocols/", "tests/testing/unit/", "tests/testing/sim/"],
+  protocols: ["tests/protocols/"],
+  simulator: ["tests/testing/unit/", "tests/testing/sim/"],
   program: ["tests/end_to_end/node/", ...Object.values(COMMAND_TESTS)],
+  searches: ["tests/tools/leaks/", "tests/tools/search/"],
   tools: ["tests/tools/"],
   playground: ["tests/playground/"],
   rest: ["tests/"],
@@ -43,10 +45,10 @@ function fileOf(group: Group | "examples"): string {
 
 /** A plain `deno task test` runs these files. */
 export const PLAIN_GROUPS: readonly string[] = (
-  ["library", "program", "core", "examples"] as const
+  ["protocols", "simulator", "program", "core", "examples"] as const
 ).map(fileOf);
 
 /** `deno task test --all` adds these files. */
 export const FURTHER_GROUPS: readonly string[] = (
-  ["tools", "playground", "rest"] as const
+  ["searches", "tools", "playground", "rest"] as const
 ).map(fileOf);
